@@ -75,12 +75,12 @@ func TestVariantsWithTheSameRun(t *testing.T) {
 	}
 }
 
-func runName(s *sim.Story, variant string) string { return s.Pos.File + " " + variant }
+func runName(s *sim.LoadedScenario, variant string) string { return s.Pos.File + " " + variant }
 
 // splitVariants returns one variant for each distinct run of the scenario with an index, and the other variants. Two
 // variants have the same run if their recorded hashes and expected verdicts are equal. Each scenario begins with
 // another variant, so that all variants have their turn.
-func splitVariants(s *sim.Story, index int, recorded map[string]string) (distinct, repeating []string) {
+func splitVariants(s *sim.LoadedScenario, index int, recorded map[string]string) (distinct, repeating []string) {
 	variants, seen := s.Variants(), map[string]bool{}
 	for i := range variants {
 		variant := variants[(index+i)%len(variants)]
@@ -96,18 +96,18 @@ func splitVariants(s *sim.Story, index int, recorded map[string]string) (distinc
 }
 
 // checkRun checks the verdict of a run. The recorded hash shows that the run repeats.
-func checkRun(g Gomega, t *testing.T, scenario *sim.Story, variant, recorded string) {
+func checkRun(g Gomega, t *testing.T, scenario *sim.LoadedScenario, variant, recorded string) {
 	r := runOnce(t, scenario, variant)
 	g.Expect(r.Surprise()).To(BeEmpty(), "%s\n%s", explain(r), replay(scenario, variant))
 	g.Expect(hashOf(r)).To(Equal(recorded),
 		"the run differs from that of %s; if that is intended, run go test ./scenarios -update\n%s", hashesFile, replay(scenario, variant))
 }
 
-func runOnce(t *testing.T, scenario *sim.Story, variant string) *sim.Result {
+func runOnce(t *testing.T, scenario *sim.LoadedScenario, variant string) *sim.Result {
 	return sim.Run(t, scenario, variant, sim.Options{Seed: 1})
 }
 
-func builtIn() []*sim.Story {
+func builtIn() []*sim.LoadedScenario {
 	all, err := packs.Simulator().Load()
 	if err != nil {
 		panic(err)
@@ -116,7 +116,7 @@ func builtIn() []*sim.Story {
 }
 
 // labels returns a scenario's controller type and labels, plus "control" if it is marked as one.
-func labels(s *sim.Story) []string {
+func labels(s *sim.LoadedScenario) []string {
 	all := append([]string{s.Type()}, s.Metadata.Labels...)
 	if s.Metadata.Control {
 		all = append(all, "control")
@@ -134,6 +134,6 @@ func explain(r *sim.Result) string {
 	return text
 }
 
-func replay(s *sim.Story, variant string) string {
+func replay(s *sim.LoadedScenario, variant string) string {
 	return fmt.Sprintf("vmreplay show %s --variant %s --seed 1", s.Pos.File, variant)
 }

@@ -22,8 +22,8 @@ type Pack = simulator.Pack
 // of patches, and Run runs one process of it.
 type Subject = run.RunnableController
 
-// A Story is a compiled scenario, as Load returns it. It is immutable, so concurrent runs may share it.
-type Story = run.Story
+// A LoadedScenario is a compiled scenario, as Load returns it. It is immutable, so concurrent runs may share it.
+type LoadedScenario = run.LoadedScenario
 
 // Options configure a run. The zero value is valid. Seed determines all randomness.
 type Options = simulator.Options
@@ -34,11 +34,11 @@ type Result = run.Result
 
 // Run runs a scenario once with the given variant of its controllers. It uses t only to create the
 // synctest bubble, and reports failures in the result.
-func Run(t *testing.T, scenario *Story, variant string, o Options) *Result {
+func Run(t *testing.T, scenario *LoadedScenario, variant string, o Options) *Result {
 	return simulator.Run(t, scenario, variant, o)
 }
 
 // Judge is like Run, but repeats a failing run. If the two runs differ, the result has no verdict.
-func Judge(t *testing.T, scenario *Story, variant string, o Options) *Result {
+func Judge(t *testing.T, scenario *LoadedScenario, variant string, o Options) *Result {
 	return simulator.Judge(t, scenario, variant, o)
 }

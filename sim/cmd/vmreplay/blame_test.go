@@ -32,18 +32,18 @@ func TestFindingBlamesOneOfSeveralPrograms(t *testing.T) {
 		blamed = append(blamed, program)
 		file := program + "/main.go"
 		if f.Cause.Process != program || path.Join(reports[0].Module, f.Marked.File) != file || f.Account.Source.File != file {
-			t.Errorf("%v: want a cause in %s, got %s, marked in %s and quoted from %s", f.Story, file, f.Cause.Process, f.Marked.File, f.Account.Source.File)
+			t.Errorf("%v: want a cause in %s, got %s, marked in %s and quoted from %s", f.Narrative, file, f.Cause.Process, f.Marked.File, f.Account.Source.File)
 		}
 		if note := "the cause is in " + program + ", which is built from " + program; !slices.Contains(f.Notes, note) {
-			t.Errorf("%v: want the note %q, got %q", f.Story, note, f.Notes)
+			t.Errorf("%v: want the note %q, got %q", f.Narrative, note, f.Notes)
 		}
 		if line := sourceLine(t, file, f.Marked.Line); !strings.Contains(line, "the "+program+"'s mistake") {
-			t.Errorf("%v: want the mistake of %s to be marked, got %q", f.Story, program, line)
+			t.Errorf("%v: want the mistake of %s to be marked, got %q", f.Narrative, program, line)
 		}
 		for _, action := range f.Code {
 			for _, frame := range callstack.ParseAll(action.At) {
 				if frame.File != file {
-					t.Errorf("%v: %s: want a position in %s, got %s", f.Story, action.What, file, frame)
+					t.Errorf("%v: %s: want a position in %s, got %s", f.Narrative, action.What, file, frame)
 				}
 			}
 		}

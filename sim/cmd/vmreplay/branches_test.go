@@ -73,7 +73,7 @@ func TestBranchesLeadTheSearch(t *testing.T) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			r := firstFinding(t, twoTries)
 			c, f := r.Schedules, r.Findings[0]
-			if found[i] = fmt.Sprint(f.First, f.Story); c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 {
+			if found[i] = fmt.Sprint(f.First, f.Narrative); c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 {
 				t.Errorf("want two failed writes among the first pairs, got %s after %+v", found[i], c)
 			}
 		})

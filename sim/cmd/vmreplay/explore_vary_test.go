@@ -74,12 +74,12 @@ func TestVaryFindsTheUnschedulableVM(t *testing.T) {
 	const line, cause = "scenarios/deckhouse/plain-vm.yaml --histories=20 --budget=1 --jobs=1", "the VirtualMachine does not recover"
 	found := varyFindings(t, exitFailed, line, "--variant=none", "--out", t.TempDir())
 	f := findingWithCause(found, cause)
-	if f == nil || len(f.Schedule) > 0 || len(f.Story) != 2 {
+	if f == nil || len(f.Schedule) > 0 || len(f.Narrative) != 2 {
 		t.Fatalf("got %+v, want a finding of two actions and no fault with the cause %q", found, cause)
 	}
 	wantRegressionTest(t, f.File, "level")
 	if f := findingWithCause(varyFindings(t, -1, line, "--variant=level"), cause); f != nil {
-		t.Errorf("got %q for the fixed variant", f.Story)
+		t.Errorf("got %q for the fixed variant", f.Narrative)
 	}
 }
 

@@ -52,7 +52,9 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 				return fmt.Errorf("%s: export takes one scenario and one variant, found %d runs: name a file", args[0], len(p.Cases))
 			}
 			c := &p.Cases[0]
-			run := func(story *run.Story) *run.Result { return simulator.Run(a.T, story, c.Variant, c.Options(seed)) }
+			run := func(loaded *run.LoadedScenario) *run.Result {
+				return simulator.Run(a.T, loaded, c.Variant, c.Options(seed))
+			}
 			var text string
 			exported, err := export.Rehearse(run(c.Scenario), run)
 			if err == nil {

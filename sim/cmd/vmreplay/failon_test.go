@@ -17,7 +17,7 @@ import (
 func reportWith(t *testing.T, f finding.Finding) string {
 	t.Helper()
 	f.ID, f.Cause.Check, f.Runs, f.Until = "3f9a12c4", "same-end", 1, "1m0s"
-	f.Schedule, f.Story, f.Why, f.Code = fault.Schedule{}, []string{}, []string{}, cause.Suspects{}
+	f.Schedule, f.Narrative, f.Why, f.Code = fault.Schedule{}, []string{}, []string{}, cause.Suspects{}
 	r := explore.SingleRun("web", "web.yaml", "none", 1)
 	r.Findings = []finding.Finding{f}
 	var text strings.Builder

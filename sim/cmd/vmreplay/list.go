@@ -63,7 +63,7 @@ func variantList(s *scenariofiles.Selection) [][]string {
 	return rows
 }
 
-func scenarioList(scenarios []*run.Story) [][]string {
+func scenarioList(scenarios []*run.LoadedScenario) [][]string {
 	rows := [][]string{{"SCENARIO", "CONTROLLER", "LABELS", "DESCRIPTION"}}
 	for _, s := range scenarios {
 		rows = append(rows, []string{s.Metadata.Name, cmp.Or(s.Type(), "-"), cmp.Or(strings.Join(s.Metadata.Labels, ","), "-"), report.Title(s.Description)})

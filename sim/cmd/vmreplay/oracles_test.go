@@ -20,7 +20,7 @@ import (
 )
 
 // withOracles returns a built-in scenario with the five oracles in place of its checks.
-func withOracles(t *testing.T, path string, until time.Duration) *run.Story {
+func withOracles(t *testing.T, path string, until time.Duration) *run.LoadedScenario {
 	t.Helper()
 	all, err := packs.Simulator().Load("../../../scenarios/" + path + ".yaml")
 	if err != nil {
@@ -64,7 +64,7 @@ func TestOraclesFindTheProductsBugs(t *testing.T) {
 func TestSearchWithOnlyOracles(t *testing.T) {
 	s := withOracles(t, "ovn/live-migration", 2*time.Minute)
 	find := func(variant string) *finding.Report {
-		player, err := faults.Open(nil, faults.Setting{Story: s, Variant: variant, Seed: 1}, simulate.Programs(t))
+		player, err := faults.Open(nil, faults.Setting{Scenario: s, Variant: variant, Seed: 1}, simulate.Programs(t))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,12 +14,12 @@ import (
 // The traces of real runs are valid. The runs include retries, leader election, a lost lease and a
 // controller-runtime manager.
 func TestTracesOfRunsFollowTheRules(t *testing.T) {
-	for _, story := range []string{
+	for _, loaded := range []string{
 		"ovn/target-pod-not-created", "ovn/stolen-lease", "ovn/two-migrations", "deckhouse/node-selector-edited-after",
 	} {
-		t.Run(story, func(t *testing.T) {
+		t.Run(loaded, func(t *testing.T) {
 			file := t.TempDir() + "/trace.json"
-			if code, _, err := call(t, "run", "scenarios/"+story+".yaml", "--quiet", "--report", "trace="+file); code != exitOK {
+			if code, _, err := call(t, "run", "scenarios/"+loaded+".yaml", "--quiet", "--report", "trace="+file); code != exitOK {
 				t.Fatalf("exit code %d: %s", code, err)
 			}
 			trace, err := os.ReadFile(file)

@@ -20,7 +20,7 @@ func BenchmarkTwoTrees(b *testing.B) {
 	}
 	defer chosen.Close()
 	c := chosen.Cases[0]
-	scenarios := []*run.Story{c.Scenario}
+	scenarios := []*run.LoadedScenario{c.Scenario}
 	for i := range c.Scenario.Controllers {
 		one := *c.Scenario.Scenario
 		one.Controllers, one.Expect = one.Controllers[i:i+1], one.Expect[i:i+1]

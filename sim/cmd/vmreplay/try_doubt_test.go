@@ -142,7 +142,7 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 
 func TestAHotLoopIsDoubtfulOnlyIfItNeedsConstantLag(t *testing.T) {
 	widget := objects.Parse("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
-	run := &run.Result{Story: &run.Story{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{}}
+	run := &run.Result{Scenario: &run.LoadedScenario{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{}}
 	reference := doubt.Assess(doubt.SampleSetting{Operator: &discover.Operator{}, Sample: &discover.Sample{RepositoryObject: widget}, Guesses: &setup.Guesses{}}, run)
 	for needsTiming, want := range map[bool]doubt.Doubt{
 		false: {},

@@ -53,7 +53,7 @@ different types.`,
 }
 
 // checkValid returns the message for scenarios that are all valid.
-func checkValid(a *cli.App, scenarios []*run.Story) string {
+func checkValid(a *cli.App, scenarios []*run.LoadedScenario) string {
 	if a.Quiet {
 		return ""
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/volumes"
 )
 
-// StandIns returns the fakes and controllers for the components that every cluster has.
-func StandIns() []fakekit.Definition {
-	light := []fakekit.Definition{scheduler.StandIn, kubelet.StandIn, podgc.StandIn, garbage.StandIn, volumes.StandIn, volumes.Protection,
-		workloadsStandIn, namespacesStandIn, quotasStandIn, nodes.StandIn}
-	return append(light, controllers.StandIns()...)
+// Fakes returns the fakes and controllers for the components that every cluster has.
+func Fakes() []fakekit.Definition {
+	light := []fakekit.Definition{scheduler.Fake, kubelet.Fake, podgc.Fake, garbage.Fake, volumes.Fake, volumes.Protection,
+		workloadsFake, namespacesFake, quotasFake, nodes.Fake}
+	return append(light, controllers.Fakes()...)
 }
 
 // A Cluster holds the fakes (simulated cluster components) of one run.

@@ -35,12 +35,12 @@ func TestNewErrors(t *testing.T) {
 		settings map[string]string
 		want     string
 	}{
-		{"unknown fake", []string{"kublet"}, nil, `unknown fake "kublet": want one of ` + strings.Join(cluster.Names(cluster.StandIns()), ", ")},
+		{"unknown fake", []string{"kublet"}, nil, `unknown fake "kublet": want one of ` + strings.Join(cluster.Names(cluster.Fakes()), ", ")},
 		{"wrong value", names, map[string]string{"scheduler.latency": "fast"},
 			`fake scheduler: setting scheduler.latency: want a duration of at least 0 such as 500ms or 2s, found "fast"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := cluster.New(clustertest.New(t, nil).Host(), cluster.StandIns(), c.names, c.settings)
+			_, err := cluster.New(clustertest.New(t, nil).Host(), cluster.Fakes(), c.names, c.settings)
 			if err == nil {
 				t.Fatal("want an error, found none")
 			}
@@ -56,7 +56,7 @@ func TestNewWithoutKinds(t *testing.T) {
 	for _, name := range names[1:] { // the garbage collector watches no particular kind
 		s := clustertest.New(t, nil)
 		s.API = apiserver.New(apiserver.Options{Resources: []apiserver.Resource{}})
-		_, err := cluster.New(s.Host(), cluster.StandIns(), []string{name}, nil)
+		_, err := cluster.New(s.Host(), cluster.Fakes(), []string{name}, nil)
 		if err == nil || !strings.HasPrefix(err.Error(), "fake "+name+": ") {
 			t.Errorf("%s: want an error that names it, found %v", name, err)
 		}
@@ -74,7 +74,7 @@ func TestSettings(t *testing.T) {
 		{"pod-gc.offset", []string{"0s", "19.999s"}, []string{"", "-1s", "20s"}},
 	} {
 		var setting fakekit.Setting
-		for _, d := range cluster.StandIns() {
+		for _, d := range cluster.Fakes() {
 			for _, s := range d.Settings {
 				if s.Key == c.key {
 					setting = s
@@ -103,7 +103,7 @@ func start(t *testing.T, names []string) (*clustertest.Stage, *cluster.Cluster) 
 	t.Helper()
 	s := clustertest.New(t, nil)
 	s.Load(nodeAndPod)
-	c, err := cluster.New(s.Host(), cluster.StandIns(), names, nil)
+	c, err := cluster.New(s.Host(), cluster.Fakes(), names, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,12 +14,12 @@ import (
 )
 
 // load compiles a scenario, given without its header, that runs all simulated cluster components.
-func load(t testing.TB, text string) *run.Story {
+func load(t testing.TB, text string) *run.LoadedScenario {
 	t.Helper()
 	return loadIn(t, "cluster", text)
 }
 
-func loadIn(t testing.TB, fakes, text string) *run.Story {
+func loadIn(t testing.TB, fakes, text string) *run.LoadedScenario {
 	t.Helper()
 	header := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: works}\ngiven:\n  fakes: " + fakes
 	file := filepath.Join(t.TempDir(), "works.yaml")

@@ -15,7 +15,7 @@ import (
 
 // namespaces fakes the namespace controller: it empties a deleted namespace and then finalizes it.
 type namespaces struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	server namespaceContents
 	queue  *fakekit.Queue
 }
@@ -32,10 +32,10 @@ const namespaceKind = "Namespace"
 // default pod grace period of 30 s, plus one second.
 const recheckInterval = 16 * time.Second
 
-var namespacesStandIn = fakekit.Define(fakekit.Definition{Name: "namespaces", Process: "namespace-controller", Stage: fakekit.ControlPlane},
+var namespacesFake = fakekit.Define(fakekit.Definition{Name: "namespaces", Process: "namespace-controller", Stage: fakekit.ControlPlane},
 	struct{}{}, newNamespaces)
 
-var _ = implemented.ByFake(namespacesStandIn.Name,
+var _ = implemented.ByFake(namespacesFake.Name,
 	implemented.Subtree{Kind: "Namespace", At: "spec", Fields: implemented.FieldSet{Honoured: []string{"finalizers"}}})
 
 func newNamespaces(s *fakekit.Site, _ struct{}) (fakekit.Process, error) {
@@ -43,7 +43,7 @@ func newNamespaces(s *fakekit.Site, _ struct{}) (fakekit.Process, error) {
 	if !ok {
 		return nil, fmt.Errorf("want the simulated API server, which can list the contents of a namespace, found a %T", s.API)
 	}
-	n := &namespaces{StandIn: fakekit.New(s.Host, "namespace-controller"), server: server}
+	n := &namespaces{Fake: fakekit.New(s.Host, "namespace-controller"), server: server}
 	n.queue = n.NewQueue(fakekit.QueueOptions{Kind: namespaceKind, Latency: 10 * time.Millisecond, Workers: 10}, n.reconcile)
 	return n, s.Follow(namespaceKind, func(c engine.Change) {
 		if c.After != nil && fakekit.Field(c.After.Content(), "metadata", "deletionTimestamp") != nil {

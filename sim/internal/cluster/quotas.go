@@ -14,7 +14,7 @@ import (
 // quotas fakes the quota controller, which writes a ResourceQuota's limits and usage to its status.
 // Without it, a quota limits nothing.
 type quotas struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	server quotaCounter
 	queue  *fakekit.Queue
 	all    map[string][]engine.Ref // the existing ResourceQuotas, by namespace
@@ -28,10 +28,10 @@ type quotaCounter interface {
 
 const quotaKind = "ResourceQuota"
 
-var quotasStandIn = fakekit.Define(fakekit.Definition{Name: "quotas", Process: "resourcequota-controller", Stage: fakekit.ControlPlane},
+var quotasFake = fakekit.Define(fakekit.Definition{Name: "quotas", Process: "resourcequota-controller", Stage: fakekit.ControlPlane},
 	struct{}{}, newQuotas)
 
-var _ = implemented.ByFake(quotasStandIn.Name,
+var _ = implemented.ByFake(quotasFake.Name,
 	implemented.Subtree{Kind: quotaKind, At: "spec", Fields: implemented.FieldSet{Honoured: []string{"hard", "scopeSelector", "scopes"}}})
 
 func newQuotas(s *fakekit.Site, _ struct{}) (fakekit.Process, error) {
@@ -39,7 +39,7 @@ func newQuotas(s *fakekit.Site, _ struct{}) (fakekit.Process, error) {
 	if !ok {
 		return nil, fmt.Errorf("want the simulated API server, which can compute quota usage, found a %T", s.API)
 	}
-	q := &quotas{StandIn: fakekit.New(s.Host, "resourcequota-controller"), server: server, all: map[string][]engine.Ref{}}
+	q := &quotas{Fake: fakekit.New(s.Host, "resourcequota-controller"), server: server, all: map[string][]engine.Ref{}}
 	q.queue = q.NewQueue(fakekit.QueueOptions{Kind: quotaKind, Latency: 10 * time.Millisecond, Workers: 5}, q.reconcile)
 	for _, o := range s.API.List(quotaKind, "") {
 		q.onChange(engine.Change{Ref: o.Ref(), After: o})

@@ -35,7 +35,7 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-func loadScenario(file string) (*run.Story, error) {
+func loadScenario(file string) (*run.LoadedScenario, error) {
 	simulator, err := sim.New()
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func loadScenario(file string) (*run.Story, error) {
 }
 
 // runTwice runs a scenario twice, and fails the test if the runs differ.
-func runTwice(t *testing.T, scenario *run.Story) *sim.Result {
+func runTwice(t *testing.T, scenario *run.LoadedScenario) *sim.Result {
 	t.Helper()
 	first, second := sim.Run(t, scenario, "none", sim.Options{Seed: 7}), sim.Run(t, scenario, "none", sim.Options{Seed: 7})
 	if r := run.Confirm(first, second); r.Status != run.Judged {
@@ -69,7 +69,7 @@ func userSteps(r *sim.Result) (all []string) {
 }
 
 // inline loads a scenario, given without its header, that runs all simulated cluster components.
-func inline(t *testing.T, text string) (*run.Story, error) {
+func inline(t *testing.T, text string) (*run.LoadedScenario, error) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "inline.yaml")
 	const header = "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: inline}\ngiven: {fakes: cluster}\n"

@@ -89,7 +89,7 @@ func startStages(t *testing.T, text string) (*clustertest.Stage, error) {
 		return nil, err
 	}
 	s.Load(objects)
-	_, err = cluster.New(s.Host(), []fakekit.Definition{stages.StandIn(all)}, []string{stages.Name}, nil)
+	_, err = cluster.New(s.Host(), []fakekit.Definition{stages.Fake(all)}, []string{stages.Name}, nil)
 	return s, err
 }
 

@@ -14,7 +14,7 @@ import (
 // that only wait for their status. Each workload becomes ready some time after it is written. No
 // pods are created.
 type workloads struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	latency time.Duration
 }
 
@@ -22,7 +22,7 @@ type workloadOptions struct {
 	Latency time.Duration `setting:"workloads.latency" about:"how long a Deployment, StatefulSet, DaemonSet or Job takes to become ready"`
 }
 
-var workloadsStandIn = fakekit.Define(fakekit.Definition{Name: "workloads", Process: "workload-controller", Stage: fakekit.ControlPlane},
+var workloadsFake = fakekit.Define(fakekit.Definition{Name: "workloads", Process: "workload-controller", Stage: fakekit.ControlPlane},
 	workloadOptions{Latency: latency.Workload}, newWorkloads)
 
 // readyStatus holds, by kind, a function that returns the status of a fully ready workload.
@@ -85,7 +85,7 @@ func (w *workloads) watch(kind string) error {
 		return fakekit.Plan{Writes: []fakekit.Write{w.PatchMerge(engine.ParseKey(kind, key), map[string]any{"status": status}, fakekit.Status)}}
 	})
 	var err error
-	view, err = fakekit.Watch(w.StandIn, kind, apiserver.WatchOptions{}, readMeta, func(ev fakekit.Event[fakekit.Meta]) {
+	view, err = fakekit.Watch(w.Fake, kind, apiserver.WatchOptions{}, readMeta, func(ev fakekit.Event[fakekit.Meta]) {
 		if ev.New != nil && !isReady(ev.New) {
 			queue.Add(ev.Key)
 		}

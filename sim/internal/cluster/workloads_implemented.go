@@ -9,7 +9,7 @@ import (
 // ofPods lists the fields of long-running workloads that concern only their pods, of which the fake has none.
 var ofPods = []string{"revisionHistoryLimit", "selector", "template"}
 
-var _ = implemented.ByFake(workloadsStandIn.Name,
+var _ = implemented.ByFake(workloadsFake.Name,
 	implemented.Subtree{Kind: "DaemonSet", At: "spec", Fields: implemented.FieldSet{
 		Data:   ofPods,
 		Nested: map[string]implemented.FieldSet{"updateStrategy": rollingUpdate("maxSurge", "maxUnavailable")},

@@ -12,7 +12,7 @@ import (
 
 func TestWorkloads(t *testing.T) {
 	s := clustertest.New(t, nil)
-	if _, err := cluster.New(s.Host(), cluster.StandIns(), []string{"workloads"}, map[string]string{"workloads.latency": "5s"}); err != nil {
+	if _, err := cluster.New(s.Host(), cluster.Fakes(), []string{"workloads"}, map[string]string{"workloads.latency": "5s"}); err != nil {
 		t.Fatal(err)
 	}
 	const pods = "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}"

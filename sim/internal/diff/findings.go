@@ -85,7 +85,7 @@ func (c *OperatorPair) examine(candidate triage.Arrival) evidence {
 	var from *lead
 	if f.Diagnosis != nil {
 		e.unrelated = c.tracker.isUnrelated(f.Diagnosis.Run)
-		from = c.leads.named(f.Diagnosis.Run.Story.Metadata.Name)
+		from = c.leads.named(f.Diagnosis.Run.Scenario.Metadata.Name)
 	}
 	if !stop.Aborted(c.Head.Scope.Context()) && c.mirrorInputs() == nil {
 		e.onBase = replayOn(c.Base, candidate.Scenario(), f)
@@ -126,9 +126,9 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutco
 		if err != nil {
 			return replayUnfit
 		}
-		p.Subject.UseCurrentRoles(l.Story)
+		p.Subject.UseCurrentRoles(l.Scenario)
 		if !withFaults {
-			l.Story.Schedule = nil
+			l.Scenario.Schedule = nil
 		}
 		switch r := loop.Run(p.Scope.Context(), loop.Case{World: l, Seed: p.Runner.Seed}); {
 		case r.Status != run.Judged, slices.Contains(r.Result.UntracedChecks(), f.Cause.Check):

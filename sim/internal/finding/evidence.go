@@ -95,10 +95,10 @@ var notesOnOmitted = map[AnalysisStep]string{
 func New(e *Evidence) *Finding {
 	f := &Finding{
 		Runs: 1, Until: "0s", Message: e.Message, Healing: e.Healing, Notes: e.Notes, Replay: e.Replay, Diagnosis: e.Diagnosis,
-		Schedule: fault.Schedule{}, Story: append([]string{}, e.Trigger...), Why: []string{}, Code: cause.Suspects{},
+		Schedule: fault.Schedule{}, Narrative: append([]string{}, e.Trigger...), Why: []string{}, Code: cause.Suspects{},
 	}
 	if e.Run != nil {
-		f.Until = e.Run.Story.Until.String()
+		f.Until = e.Run.Scenario.Until.String()
 	}
 	if e.Check != nil {
 		f.Message = cmp.Or(e.Message, e.Check.Message)
@@ -159,7 +159,7 @@ func (f *Finding) describeWritten(e *Evidence) {
 func (f *Finding) describeSearched(e *Evidence) {
 	r, s := e.Run, e.Searched
 	f.ID, f.Cause, f.First, f.Dropped, f.Until = s.Cause.ID(), s.Cause, s.First, s.Dropped, s.Until.String()
-	f.Schedule, f.Story = s.Schedule, cause.DescribeFaults(s.Schedule)
+	f.Schedule, f.Narrative = s.Schedule, cause.DescribeFaults(s.Schedule)
 	if r == nil { // a worker has made the only run, and has kept only its cause
 		f.Message = cmp.Or(f.Message, "the check "+s.Cause.Check+" fails")
 		return

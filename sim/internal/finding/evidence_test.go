@@ -26,7 +26,7 @@ func TestASearchedFailureNamesTheKeyThatTheMarkedLineDrops(t *testing.T) {
 			trace.Notes = append(trace.Notes, n)
 		}
 		scenario := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}
-		return &run.Result{Story: &run.Story{Scenario: scenario}, Trace: trace, Checks: []check.Result{{Name: "moved", OK: ok, At: time.Minute}}}
+		return &run.Result{Scenario: &run.LoadedScenario{Scenario: scenario}, Trace: trace, Checks: []check.Result{{Name: "moved", OK: ok, At: time.Minute}}}
 	}
 	f := New(&Evidence{
 		Run:      run(false),

@@ -19,11 +19,11 @@ type Finding struct {
 	// first one.
 	Runs  int `json:"runs"`
 	First int `json:"first"`
-	// Schedule is the shrunk list of faults, Story describes each of them, and Message is the
+	// Schedule is the shrunk list of faults, LoadedScenario describes each of them, and Message is the
 	// message of the failed check.
-	Schedule fault.Schedule `json:"schedule"`
-	Story    []string       `json:"story"`
-	Message  string         `json:"message"`
+	Schedule  fault.Schedule `json:"schedule"`
+	Narrative []string       `json:"story"`
+	Message   string         `json:"message"`
 	// Healing says how long the failure lasts, if the check is about a state.
 	Healing consequence.Healing `json:"healing,omitzero"`
 	// Why explains in sentences how the failing run differs from a passing one.

@@ -12,7 +12,7 @@ import (
 // causeOf returns the finding of one cause of a mistake.
 func causeOf(mistake, write string, first int) Finding {
 	c := cause.Cause{Check: "ready", Difference: &cause.WriteDifference{Write: write}}
-	return Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}, First: first, Runs: 1, Story: []string{write + " fails"}, mistakeIDs: []string{mistake}}
+	return Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}, First: first, Runs: 1, Narrative: []string{write + " fails"}, mistakeIDs: []string{mistake}}
 }
 
 func TestCausesOfOneMistakeAreOneFindingInAnyShards(t *testing.T) {

@@ -178,7 +178,7 @@ func (w *Variant) text() string {
 }
 
 func (r *Report) noVerdictView(n *NoVerdict) *render.Description {
-	return render.Inconclusive(r.Scenario, n.Status, n.Detail, n.Story())
+	return render.Inconclusive(r.Scenario, n.Status, n.Detail, n.Narrative())
 }
 
 // ReplayCommand returns the command that replays a finding, or "" if the finding was not saved.

@@ -167,8 +167,8 @@ type NoVerdict struct {
 	Schedule fault.Schedule `json:"schedule"`
 }
 
-// Story returns one description for each fault of the run.
-func (n *NoVerdict) Story() []string { return cause.DescribeFaults(n.Schedule) }
+// Narrative returns one description for each fault of the run.
+func (n *NoVerdict) Narrative() []string { return cause.DescribeFaults(n.Schedule) }
 
 //go:embed report.schema.json
 var reportSchema []byte

@@ -15,7 +15,7 @@ import (
 func failureOf(write string, level consequence.Level) *Finding {
 	f := &Finding{ID: "m", Cause: cause.Cause{Check: "same-end"}, Consequence: level}
 	if write != "" {
-		f.Cause.Difference, f.Schedule, f.Story = &cause.WriteDifference{Write: write}, fault.Schedule{{Point: write}}, []string{write}
+		f.Cause.Difference, f.Schedule, f.Narrative = &cause.WriteDifference{Write: write}, fault.Schedule{{Point: write}}, []string{write}
 	}
 	return f
 }
@@ -53,7 +53,7 @@ func TestAnAnnouncedFindingShowsItsWorstFailure(t *testing.T) {
 		t.Errorf("expected the changes %v, found %v", want, changes)
 	}
 	f := g.Merged()
-	if !g.IsIn(b) || f.Account.Number != 3 || f.Consequence != consequence.Outage || !slices.Equal(f.Story, []string{"lost"}) {
+	if !g.IsIn(b) || f.Account.Number != 3 || f.Consequence != consequence.Outage || !slices.Equal(f.Narrative, []string{"lost"}) {
 		t.Errorf("expected finding 3 with the evidence of the outage, found %+v", f)
 	}
 	if diff := cmp.Diff([]Variant{{Scenario: "a", Check: "same-end"}}, f.Also); diff != "" {

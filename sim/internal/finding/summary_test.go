@@ -21,7 +21,7 @@ func reviewed() []*Report {
 	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
 		{ID: "a", Cause: cause.Cause{Check: "is-served"}, Known: &Known{"a", "web", "", "harmless", "ann", 40, 2}},
-		{ID: "b", Runs: 3, Cause: cause.Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: cause.Suspects{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
+		{ID: "b", Runs: 3, Cause: cause.Cause{Check: "one-child"}, Narrative: []string{"it is late"}, Why: []string{"It does this."}, Code: cause.Suspects{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
 	}
 	return []*Report{r}
 }
@@ -103,9 +103,9 @@ func TestSARIF(t *testing.T) {
 }
 
 // An inconclusive run is reported with its faults.
-func TestStoryOfNoVerdict(t *testing.T) {
+func TestScenarioOfNoVerdict(t *testing.T) {
 	n := NoVerdict{Status: "hung", Schedule: fault.Schedule{{Point: "ctl: start #2", Delay: time.Second}}}
-	if diff := cmp.Diff([]string{"ctl: start #2 comes 1s late"}, n.Story()); diff != "" {
+	if diff := cmp.Diff([]string{"ctl: start #2 comes 1s late"}, n.Narrative()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 }
@@ -114,7 +114,7 @@ func TestSummaryOfHostileNames(t *testing.T) {
 	const evil = "`\n# <img> [a](b) \x1b"
 	k := Known{evil, evil, evil, evil, evil, 0, 0}
 	var b strings.Builder
-	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{ID: evil, Story: []string{evil}}, {Known: &k}}}})
+	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{ID: evil, Narrative: []string{evil}}, {Known: &k}}}})
 	if s, _, _ := strings.Cut(b.String(), "\n### "); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {
 		t.Errorf("error %v:\n%s", err, s)
 	}

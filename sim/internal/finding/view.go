@@ -64,11 +64,11 @@ func (r *Report) mark(f *Finding) cause.Mark {
 
 // trigger returns the user's actions and the faults of a finding.
 func (f *Finding) trigger() []string {
-	actions := len(f.Story) - len(f.Schedule)
+	actions := len(f.Narrative) - len(f.Schedule)
 	if len(f.Account.Faults) == 0 || actions < 0 {
-		return f.Story
+		return f.Narrative
 	}
-	return slices.Concat(f.Story[:actions], f.Account.Faults)
+	return slices.Concat(f.Narrative[:actions], f.Account.Faults)
 }
 
 // SearchCommand returns the command that finds a finding of a report again.

@@ -30,5 +30,5 @@
 //  5. history/workspace saves the scenario, and finding/render prints the finding.
 //
 // A scenario with given.operator uses only step 1: command/autoproject has history/setup write the scenario that starts the
-// operator, and story merges it into the user's file.
+// operator, and scenario merges it into the user's file.
 package history

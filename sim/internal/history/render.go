@@ -53,8 +53,8 @@ func (s *Scenario) given(script *action.Script) map[string]any {
 		// does not run here.
 		"pods": []any{map[string]any{"startWithout": []any{"*"}}},
 	}
-	if p := s.Operator.Profile; p != nil && len(p.StandIns) > 0 {
-		given["fakes"] = append([]string{"cluster"}, p.StandIns...)
+	if p := s.Operator.Profile; p != nil && len(p.ClusterFakes) > 0 {
+		given["fakes"] = append([]string{"cluster"}, p.ClusterFakes...)
 	}
 	if s.Project == "" && len(s.Operator.CRDs) > 0 {
 		given["crds"] = []any{"../crds"}

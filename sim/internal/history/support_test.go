@@ -107,7 +107,7 @@ var shopSimulator = sync.OnceValues(func() (*run.Simulator, error) {
 	}})
 })
 
-func loadFile(t *testing.T, file string) *run.Story {
+func loadFile(t *testing.T, file string) *run.LoadedScenario {
 	t.Helper()
 	simulator, err := shopSimulator()
 	if err != nil {
@@ -121,7 +121,7 @@ func loadFile(t *testing.T, file string) *run.Story {
 }
 
 // runTwice fails the test unless both runs have the same hash, and all events happen and all checks pass.
-func runTwice(t *testing.T, s *run.Story) *run.Result {
+func runTwice(t *testing.T, s *run.LoadedScenario) *run.Result {
 	t.Helper()
 	r := run.Confirm(sim.Run(t, s, "none", sim.Options{Seed: 1}), sim.Run(t, s, "none", sim.Options{Seed: 1}))
 	if r.Status != run.Judged {
@@ -152,7 +152,7 @@ func vary(t *testing.T, text string, files map[string]string) (*Variations, []*a
 }
 
 // derive returns the scenario of a history.
-func derive(t *testing.T, v *Variations, s *action.Subject, h action.History) *run.Story {
+func derive(t *testing.T, v *Variations, s *action.Subject, h action.History) *run.LoadedScenario {
 	t.Helper()
 	text, err := v.YAML("derived", h.Script(&s.Target), nil)
 	if err != nil {
@@ -161,7 +161,7 @@ func derive(t *testing.T, v *Variations, s *action.Subject, h action.History) *r
 	return loadText(t, v.Dir, "derived", text)
 }
 
-func loadText(t *testing.T, dir, name string, text []byte) *run.Story {
+func loadText(t *testing.T, dir, name string, text []byte) *run.LoadedScenario {
 	t.Helper()
 	if err := WriteFile(dir, name+".yaml", text); err != nil {
 		t.Fatal(err)

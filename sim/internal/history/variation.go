@@ -19,7 +19,7 @@ import (
 
 // Variations derives scenarios from one that a user wrote.
 type Variations struct {
-	Scenario *run.Story
+	Scenario *run.LoadedScenario
 	// Text is the content of the scenario's file, and Dir the folder for the derived files.
 	Text []byte
 	Dir  string
@@ -53,7 +53,7 @@ func (v *Variations) YAML(name string, script *action.Script, expect []map[strin
 	}
 	yamledit.Set(root, "metadata", map[string]any{"name": name}, "")
 	yamledit.Set(root, "description", strings.Join(append([]string{"As in " + v.Scenario.Metadata.Name}, script.Sentences...), "; then ")+".", "given")
-	if fakes := v.Scenario.Given.StandIns; !slices.Contains(fakes, garbageCollector) {
+	if fakes := v.Scenario.Given.Fakes; !slices.Contains(fakes, garbageCollector) {
 		yamledit.Set(yamledit.Field(root, "given"), "fakes", append(slices.Clone(fakes), garbageCollector), "")
 	}
 	for i, e := range v.Scenario.Timeline {

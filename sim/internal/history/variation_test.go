@@ -68,8 +68,8 @@ func TestProbedAddsOnlyTheRestart(t *testing.T) {
 		for _, c := range probed.Expect {
 			checks = append(checks, c.Name)
 		}
-		if !slices.Equal(checks, []string{"stays", oracle.RestartChangesNothing}) || !slices.Equal(probed.Given.StandIns, v.Scenario.Given.StandIns) {
-			t.Errorf("got the checks %q and the fakes %q", checks, probed.Given.StandIns)
+		if !slices.Equal(checks, []string{"stays", oracle.RestartChangesNothing}) || !slices.Equal(probed.Given.Fakes, v.Scenario.Given.Fakes) {
+			t.Errorf("got the checks %q and the fakes %q", checks, probed.Given.Fakes)
 		}
 		runTwice(t, probed)
 		v = &Variations{Scenario: probed, Text: text, Dir: t.TempDir()}

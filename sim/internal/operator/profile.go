@@ -73,8 +73,8 @@ type Profile struct {
 	// then runs in Namespace, and Cluster is its whole installation.
 	Kinds     func(dir string) (string, error)
 	Namespace string
-	// StandIns name the fakes that generated scenarios need, in addition to those of a working cluster.
-	StandIns []string
+	// ClusterFakes name the fakes that generated scenarios need, in addition to those of a working cluster.
+	ClusterFakes []string
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
 	// converting them takes 0.2 s, which a command in any other repository should not pay.
 	Scenarios func() []ProfileScenario

@@ -46,13 +46,13 @@ func TestMain(m *testing.M) {
 }
 
 // loadScenario loads one of the built-in scenarios.
-func loadScenario(tb testing.TB, name string) *run.Story {
+func loadScenario(tb testing.TB, name string) *run.LoadedScenario {
 	tb.Helper()
 	return loadScenarios(tb, name)[0]
 }
 
 // loadScenarios loads a built-in scenario file, or a directory of them.
-func loadScenarios(tb testing.TB, path string) []*run.Story {
+func loadScenarios(tb testing.TB, path string) []*run.LoadedScenario {
 	tb.Helper()
 	all, err := packs.Simulator().Load("../../../scenarios/" + path)
 	if err != nil {
@@ -62,7 +62,7 @@ func loadScenarios(tb testing.TB, path string) []*run.Story {
 }
 
 // runScenario runs a scenario in the benchmark's loop and reports the cost per simulation step.
-func runScenario(b *testing.B, s *run.Story, variant string) {
+func runScenario(b *testing.B, s *run.LoadedScenario, variant string) {
 	b.Helper()
 	b.ReportAllocs()
 	steps := 0
@@ -176,7 +176,7 @@ func BenchmarkHotLoop(b *testing.B) {
 
 // floor runs the scenario on a bare in-memory transport, without request scheduling, trace or
 // checks, as a lower bound for its cost.
-func floor(t *testing.T, s *run.Story) {
+func floor(t *testing.T, s *run.LoadedScenario) {
 	api := apiserver.New(apiserver.Options{Resources: append(append(apiserver.Builtin(), facts.Kinds()...), northbound.Resource())})
 	for _, o := range s.Given.Objects {
 		if _, err := api.Load(runtime.DeepCopyJSON(o.Content)); err != nil {

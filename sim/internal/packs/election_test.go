@@ -51,7 +51,7 @@ func runElection(t *testing.T, schedule ...engine.Fault) *sim.Result {
 }
 
 // replicated returns a scenario with two replicas that elect a leader.
-func replicated(t *testing.T, lease string) *run.Story {
+func replicated(t *testing.T, lease string) *run.LoadedScenario {
 	t.Helper()
 	sc := parseScenario(t, "until: 120s\n")
 	sc.Expect = []check.Check{{Name: "one-leads", Demand: &check.LeaderOnly{Lease: lease}}}

@@ -17,7 +17,7 @@ import (
 
 // withFaults runs a scenario twice with the given faults. It fails the test if the two runs differ,
 // a fault does not apply, or the result equals that of the run without faults.
-func withFaults(t *testing.T, s *run.Story, variant string, schedule ...engine.Fault) *sim.Result {
+func withFaults(t *testing.T, s *run.LoadedScenario, variant string, schedule ...engine.Fault) *sim.Result {
 	t.Helper()
 	o := sim.Options{Seed: 1, Schedule: schedule, Bound: time.Minute}
 	r := run.Confirm(sim.Run(t, s, variant, o), sim.Run(t, s, variant, o))

@@ -43,7 +43,7 @@ func connects(ctx context.Context, env *agent.Env) error {
 }
 
 // ignoredIn runs a scenario twice with a program in place of its controller, and returns what the simulation ignores.
-func ignoredIn(t *testing.T, s *run.Story, program agent.Program) checklint.Ignored {
+func ignoredIn(t *testing.T, s *run.LoadedScenario, program agent.Program) checklint.Ignored {
 	t.Helper()
 	first := simulator.IgnoredInputs(runProgram(t, s, program), true)
 	if diff := cmp.Diff(first, simulator.IgnoredInputs(runProgram(t, s, program), true)); diff != "" {
@@ -64,7 +64,7 @@ func wantWarnings(t *testing.T, got checklint.Ignored, want ...string) {
 	}
 }
 
-func loadFile(t *testing.T, path string) *run.Story {
+func loadFile(t *testing.T, path string) *run.LoadedScenario {
 	t.Helper()
 	all, err := packs.Simulator().Load(path)
 	if err != nil {
@@ -226,15 +226,15 @@ func TestBuiltInScenariosUseOnlyWhatIsImplemented(t *testing.T) {
 		t.Fatalf("want the built-in scenarios, got %d and %v", len(all), err)
 	}
 	for _, s := range all {
-		wantWarnings(t, simulator.IgnoredInputs(&sim.Result{Story: s, Trace: &engine.Trace{}}, true))
+		wantWarnings(t, simulator.IgnoredInputs(&sim.Result{Scenario: s, Trace: &engine.Trace{}}, true))
 	}
 }
 
 // TestEveryFakeStatesWhatItImplements also finds a misspelled field, for which the right spelling would get a warning.
 func TestEveryFakeStatesWhatItImplements(t *testing.T) {
-	fakes := cluster.StandIns()
+	fakes := cluster.Fakes()
 	for _, p := range packs.All() {
-		fakes = append(fakes, p.StandIns...)
+		fakes = append(fakes, p.Fakes...)
 		for _, system := range p.Systems {
 			if implemented.OfSystem(system.Name) == nil {
 				t.Errorf("the system %s has no statement: call implemented.BySystem", system.Name)

@@ -67,7 +67,7 @@ func TestSampledVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, true) }
 // sampledVariants returns the variants under which the sample runs the scenario with an index. Every third scenario
 // runs, and they take the two sets of fixtures in turn, and also the variants. A corrected scenario runs with both sets
 // under a changed variant.
-func sampledVariants(s *run.Story, index int, oldFixtures bool) []string {
+func sampledVariants(s *run.LoadedScenario, index int, oldFixtures bool) []string {
 	variants := s.Variants()
 	if c, corrected := corrections[s.Metadata.Name]; corrected {
 		if c.variants != nil {

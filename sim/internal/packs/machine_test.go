@@ -14,13 +14,13 @@ import (
 
 // machineScenarios loads the scripted scenarios in testdata/machine. They run Deckhouse's VM controller
 // without any fake components.
-func machineScenarios(tb testing.TB) []*run.Story {
+func machineScenarios(tb testing.TB) []*run.LoadedScenario {
 	tb.Helper()
 	names, err := filepath.Glob("testdata/machine/*.yaml")
 	if err != nil || len(names) == 0 {
 		tb.Fatalf("no scenarios in testdata/machine: %v", err)
 	}
-	var all []*run.Story
+	var all []*run.LoadedScenario
 	for _, name := range names {
 		loaded, err := scenario.Load(os.DirFS("."), name, fixtures.FS, packs.Simulator().Catalog())
 		if err != nil {

@@ -43,7 +43,7 @@ func startCNI(t *testing.T, annotations, spec, status string) *clustertest.Stage
 	}
 	s.Load(fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web, annotations: {%s}},
   spec: {nodeName: node-a, containers: [{name: web, image: web}], %s}, status: {%s}}`, annotations, spec, status))
-	fakes := []fakekit.Definition{kubelet.StandIn, ovncni.StandIn}
+	fakes := []fakekit.Definition{kubelet.Fake, ovncni.Fake}
 	if _, err := cluster.New(s.Host(), fakes, cluster.Names(fakes), nil); err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func TestCNIRunsBesideEveryKubeletOfACheckout(t *testing.T) {
 			t.Fatal(err)
 		}
 		fakes, _ := file.Given.Fakes.([]any) // otherwise it is missing, or "cluster", which has both
-		if slices.Contains(fakes, any(kubelet.StandIn.Name)) && !slices.Contains(fakes, any(ovncni.Name)) {
+		if slices.Contains(fakes, any(kubelet.Fake.Name)) && !slices.Contains(fakes, any(ovncni.Name)) {
 			t.Errorf("%s: want %s among the fakes, got %v", sc.Name, ovncni.Name, fakes)
 		}
 	}

@@ -26,7 +26,7 @@ func productWords() (words []string, _ *regexp.Regexp) {
 		for _, r := range p.Kinds {
 			words = append(words, r.Kind)
 		}
-		for _, d := range p.StandIns {
+		for _, d := range p.Fakes {
 			words = append(words, d.Process)
 		}
 		for _, c := range p.Controllers {

@@ -15,7 +15,7 @@ import (
 
 // targetPod returns the name of the step at which Kube-OVN's cache receives the target pod in the
 // basic live migration. The pod's name is generated, so it has to be looked up.
-func targetPod(t *testing.T, s *run.Story) string {
+func targetPod(t *testing.T, s *run.LoadedScenario) string {
 	t.Helper()
 	for _, step := range sim.Run(t, s, "none", sim.Options{}).Trace.Steps {
 		if p := step.Point.String(); strings.HasPrefix(p, "kube-ovn-controller: deliver Pod") && strings.HasSuffix(p, "ADDED #1") {

@@ -29,7 +29,7 @@ func playerOf(t *testing.T, path, variant string) *faults.Player {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := faults.Open(nil, faults.Setting{Story: loaded[0], Variant: variant, Seed: 1}, simulate.Programs(t))
+	p, err := faults.Open(nil, faults.Setting{Scenario: loaded[0], Variant: variant, Seed: 1}, simulate.Programs(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // compileScenario compiles a scenario from a standard header and the body that a test provides.
-func compileScenario(t *testing.T, body string) *run.Story {
+func compileScenario(t *testing.T, body string) *run.LoadedScenario {
 	t.Helper()
 	scenario, err := packs.Simulator().Compile(parseScenario(t, body))
 	if err != nil {
@@ -47,7 +47,7 @@ verdicts:
 }
 
 // runProgram runs a scenario with program in place of the controller.
-func runProgram(t *testing.T, scenario *run.Story, program agent.Program) *sim.Result {
+func runProgram(t *testing.T, scenario *run.LoadedScenario, program agent.Program) *sim.Result {
 	t.Helper()
 	subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		return program(ctx, env)
@@ -75,7 +75,7 @@ func wantLines(t *testing.T, text string, lines ...string) {
 }
 
 func summary(r *sim.Result) string {
-	s := fmt.Sprintf("%s under %s: %s %s", r.Story.Metadata.Name, r.Variant, r.Status, r.Detail)
+	s := fmt.Sprintf("%s under %s: %s %s", r.Scenario.Metadata.Name, r.Variant, r.Status, r.Detail)
 	for _, c := range r.Checks {
 		s += fmt.Sprintf("\n%s ok=%v %s", c.Name, c.OK, c.Message)
 	}

@@ -111,7 +111,7 @@ controllers: [{name: operator, type: tree}]
 timeline: [{name: begun, at: 1ms, mark: true}]
 expect: [{name: created, eventually: 'record("instances/a") != null', within: 5s}]`})
 	subject := run.RunnableController{Type: run.TypeTree, Variants: []string{"none"}, Run: givesUp}
-	p, err := faults.Open(nil, faults.Setting{Story: loadFile(t, filepath.Join(dir, "cloud.yaml")), Variant: "none", Seed: 1, Subjects: []run.RunnableController{subject}}, simulate.Programs(t))
+	p, err := faults.Open(nil, faults.Setting{Scenario: loadFile(t, filepath.Join(dir, "cloud.yaml")), Variant: "none", Seed: 1, Subjects: []run.RunnableController{subject}}, simulate.Programs(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -147,7 +147,7 @@ func (d *document) processName(name syntax.Name) {
 	}
 	d.Declare(&d.Controllers, name)
 	d.Later(func() {
-		if d.StandIns.Has(name.Text) {
+		if d.Fakes.Has(name.Text) {
 			d.Errorf(name.Pos, "the process name %q is already used by a fake", name.Text)
 		}
 	})

@@ -24,23 +24,23 @@ func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
 				parts = d.without(parts, syntax.Name{Text: out, Pos: name.Pos})
 			case name.Text == wholeCluster:
 				*works = &name.Pos
-				for _, part := range d.Catalog.Cluster.StandIns {
+				for _, part := range d.Catalog.Cluster.Fakes {
 					parts = append(parts, syntax.Name{Text: part, Pos: name.Pos})
 				}
 			default:
-				d.checkFake(name, "fake", append([]string{wholeCluster}, d.Catalog.StandIns...))
+				d.checkFake(name, "fake", append([]string{wholeCluster}, d.Catalog.Fakes...))
 				parts = append(append(parts, name), d.dependencies(name, all)...)
 			}
 		}
 		for _, part := range parts {
-			d.Declare(&d.StandIns, syntax.Name{Text: cmp.Or(d.Catalog.Processes[part.Text], part.Text), Pos: part.Pos})
+			d.Declare(&d.Fakes, syntax.Name{Text: cmp.Or(d.Catalog.Processes[part.Text], part.Text), Pos: part.Pos})
 		}
 		*to = syntax.Texts(parts)
 	})
 	f.Type = "a list, or cluster for a working cluster in which pods run, workloads get pods, claims get volumes and Services get endpoints"
 	f.Schema = func() syntax.Schema {
-		known := append([]string{wholeCluster}, d.Catalog.StandIns...)
-		for _, part := range d.Catalog.Cluster.StandIns {
+		known := append([]string{wholeCluster}, d.Catalog.Fakes...)
+		for _, part := range d.Catalog.Cluster.Fakes {
 			known = append(known, "-"+part)
 		}
 		list := syntax.ListOf(syntax.Words(known))

@@ -24,8 +24,8 @@ type Given struct {
 	Fixtures []string
 	// Objects holds all initial objects in order, starting with those from fixtures.
 	Objects []Object
-	// StandIns names the fakes, the simulated cluster components, that run.
-	StandIns []string
+	// Fakes names the fakes, the simulated cluster components, that run.
+	Fakes []string
 	// Settings overrides defaults of the simulated cluster components and the API server. The keys
 	// come from the catalog, and the values are not parsed yet.
 	Settings map[string]string
@@ -53,7 +53,7 @@ func (d *document) given(g *Given) syntax.Field {
 		d.later(&g.Later),
 		d.Names("fixtures", "shared files of objects: base/two-nodes refers to fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
 		d.Objects("objects", "objects to create after those of the fixtures; their status, UID and deletionTimestamp are preserved", &own),
-		d.fakes(&g.StandIns, &works),
+		d.fakes(&g.Fakes, &works),
 		d.Settings(&g.Settings),
 	}, d.around(&g.Around))})
 	f = f.Explained(

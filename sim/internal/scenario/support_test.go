@@ -35,7 +35,7 @@ func catalog() scenario.Catalog {
 		},
 		Kinds:     kinds,
 		Env:       env,
-		StandIns:  []string{"scheduler", "kubelet", "garbage-collector", "pod-gc"},
+		Fakes:     []string{"scheduler", "kubelet", "garbage-collector", "pod-gc"},
 		Processes: map[string]string{"scheduler": "kube-scheduler"},
 		Killable:  []string{"kube-scheduler", "garbage-collector", "pod-gc"},
 		Settings:  map[string]func(string) error{"scheduler.latency": latency, "note": nil, scenario.FrontEnds: nil},
@@ -120,7 +120,7 @@ func with(fields []part, replacement string) string {
 	return text
 }
 
-// load loads text as the file story.yaml.
+// load loads text as the file scenario.yaml.
 func load(t testing.TB, text string, fixtures fs.FS) (*scenario.Scenario, error) {
 	t.Helper()
 	return scenario.Load(files(map[string]string{"story.yaml": text}), "story.yaml", fixtures, catalog())

@@ -99,7 +99,7 @@ func (d *document) checkRestarts(s *Scenario) {
 		if !is || !restart.Reconfigures() || slices.Contains(fromTrees, restart.Process) {
 			continue
 		}
-		if d.Controllers.Has(restart.Process) || d.StandIns.Has(restart.Process) { // an unknown process has its own error
+		if d.Controllers.Has(restart.Process) || d.Fakes.Has(restart.Process) { // an unknown process has its own error
 			d.Errorf(e.Pos, "args and env: expected a controller from a source tree (%s), found %s, which is built in and takes neither", valid, restart.Process)
 		}
 	}

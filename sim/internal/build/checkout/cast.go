@@ -31,7 +31,7 @@ type Actor struct {
 
 // Add adds a source tree whose program replaces part, the name of a controller model or a fake
 // component. variants are the model's variants; a fake has none. as holds SET=VARIANT pairs. If part
-// is story.TypeTree, the program runs the controllers that name the tree. Close closes the added
+// is scenario.TypeTree, the program runs the controllers that name the tree. Close closes the added
 // Subject. Add builds nothing.
 func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err error) {
 	a, others := &Actor{Subject: s, Name: name, plays: part, hasVariants: len(variants) > 0}, *c

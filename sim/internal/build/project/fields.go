@@ -78,7 +78,7 @@ func (d *document) neighbours(to *map[string]string) syntax.Field {
 // replaceable returns the built-in controller types and the simulated cluster components that a
 // program from a source tree can replace.
 func (d *document) replaceable() []string {
-	all := slices.Concat(slices.Sorted(maps.Keys(d.Catalog.Controllers)), d.Catalog.StandIns)
+	all := slices.Concat(slices.Sorted(maps.Keys(d.Catalog.Controllers)), d.Catalog.Fakes)
 	return slices.DeleteFunc(all, func(part string) bool { return part == scenario.TypeTree })
 }
 

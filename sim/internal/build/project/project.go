@@ -100,7 +100,7 @@ func Locate(dir string) (string, error) {
 	return "", fmt.Errorf("expected one project file, found both %s and %s: merge them and delete one", found[0], found[1])
 }
 
-// Load reads one project file. An error is a story.Errors that lists every problem in the file.
+// Load reads one project file. An error is a scenario.Errors that lists every problem in the file.
 func Load(path string, cat scenario.Catalog) (*File, error) { return Relocation{}.Load(path, cat) }
 
 // Load is like the function Load, but relocates the paths in the file.

@@ -26,8 +26,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
-// StandIns returns the definitions by which scenarios name the controllers.
-func StandIns() []fakekit.Definition {
+// Fakes returns the definitions by which scenarios name the controllers.
+func Fakes() []fakekit.Definition {
 	var all []fakekit.Definition
 	for _, c := range table {
 		all = append(all, fakekit.Program(c.name, strings.Fields(c.kinds), c.needed, func(ctx context.Context, config *rest.Config, seed uint64) error {

@@ -47,7 +47,7 @@ type Write struct {
 
 // Run executes writes outside of any queue and calls done, if not nil, with the
 // first failure or nil.
-func (s *StandIn) Run(writes []Write, done func(error)) {
+func (s *Fake) Run(writes []Write, done func(error)) {
 	s.run(writes, nil, nil, func(_ *apiserver.Object, failed error) {
 		if done != nil {
 			done(failed)
@@ -56,7 +56,7 @@ func (s *StandIn) Run(writes []Write, done func(error)) {
 }
 
 // execute runs a plan and the plans that follow it.
-func (s *StandIn) execute(plan Plan, done func(error)) {
+func (s *Fake) execute(plan Plan, done func(error)) {
 	s.run(plan.Writes, nil, nil, func(last *apiserver.Object, failed error) {
 		switch {
 		case plan.Next != nil:
@@ -71,7 +71,7 @@ func (s *StandIn) execute(plan Plan, done func(error)) {
 
 // run executes the remaining writes of a plan. previous is the result of the last write, and failed
 // is the first error so far.
-func (s *StandIn) run(writes []Write, previous *apiserver.Object, failed error, done func(*apiserver.Object, error)) {
+func (s *Fake) run(writes []Write, previous *apiserver.Object, failed error, done func(*apiserver.Object, error)) {
 	if len(writes) == 0 {
 		done(previous, failed)
 		return

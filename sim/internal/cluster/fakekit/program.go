@@ -18,7 +18,7 @@ type Need func(API, engine.Change) bool
 // scenarios that do not need it do not pay for it. Existing objects count as just added.
 func Program(process string, kinds []string, needed Need, run func(ctx context.Context, config *rest.Config, seed uint64) error) Definition {
 	return Definition{Name: process, Process: process, Stage: ControlPlane, Run: run, Start: func(s *Site, _ map[string]string) (Process, error) {
-		p := &program{StandIn: New(s.Host, process)}
+		p := &program{Fake: New(s.Host, process)}
 		for _, kind := range kinds {
 			if err := s.Follow(kind, func(c engine.Change) {
 				if !p.up && needed(s.API, c) {
@@ -59,7 +59,7 @@ func (h Host) Observe(f func(engine.Change)) error {
 // A program is a cluster component made of real code, which is either running or waiting for its
 // start condition.
 type program struct {
-	*StandIn
+	*Fake
 	up bool
 }
 
@@ -76,6 +76,6 @@ func (p *program) start() {
 
 // Stop kills the process.
 func (p *program) Stop() {
-	p.StandIn.Stop()
+	p.Fake.Stop()
 	p.Gate.StopProcess(p.Process)
 }

@@ -11,7 +11,7 @@ import (
 // waiting key is not queued twice, and a key is never reconciled concurrently. Workers start once
 // all views of the process have synced, as controllers wait for their informers.
 type Queue struct {
-	s         *StandIn
+	s         *Fake
 	o         QueueOptions
 	reconcile func(key string) Plan
 
@@ -40,7 +40,7 @@ type delayed struct {
 }
 
 // NewQueue creates a work queue for the process.
-func (s *StandIn) NewQueue(o QueueOptions, reconcile func(key string) Plan) *Queue {
+func (s *Fake) NewQueue(o QueueOptions, reconcile func(key string) Plan) *Queue {
 	o.Workers = max(o.Workers, 1)
 	if o.Backoff == (Backoff{}) {
 		o.Backoff = ItemBackoff

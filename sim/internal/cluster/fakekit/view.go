@@ -28,7 +28,7 @@ type Event[T any] struct {
 // Watch opens a View, an informer-like cache of a kind. read builds a T from each revision, and
 // handle, if not nil, is called after every change. Watch fails if the kind is unknown or the
 // options are invalid.
-func Watch[T any](s *StandIn, kind string, o apiserver.WatchOptions, read func(engine.Revision) *T, handle func(Event[T])) (*View[T], error) {
+func Watch[T any](s *Fake, kind string, o apiserver.WatchOptions, read func(engine.Revision) *T, handle func(Event[T])) (*View[T], error) {
 	v := &View[T]{objects: map[string]*T{}, read: read, handle: handle, synced: s.synced}
 	o.SendInitialEvents, o.AllowBookmarks = true, true
 	w, err := s.API.Watch(kind, o)

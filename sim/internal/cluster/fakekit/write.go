@@ -19,7 +19,7 @@ const Status = "status"
 
 // Create returns a write that creates an object. With generateName, the step's name in the trace
 // shows the prefix.
-func (s *StandIn) Create(ref engine.Ref, content map[string]any) Write {
+func (s *Fake) Create(ref engine.Ref, content map[string]any) Write {
 	return Write{Verb: "create", Ref: ref, Do: func() (*apiserver.Object, error) {
 		return s.API.Create(content)
 	}}
@@ -27,23 +27,23 @@ func (s *StandIn) Create(ref engine.Ref, content map[string]any) Write {
 
 // Update returns a write that replaces an object. It fails with Conflict if the object changed
 // after the revision that content is based on.
-func (s *StandIn) Update(ref engine.Ref, content map[string]any, subresource string) Write {
+func (s *Fake) Update(ref engine.Ref, content map[string]any, subresource string) Write {
 	return Write{Verb: "update", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		return s.API.Update(content, subresource)
 	}}
 }
 
 // PatchJSON returns a write that applies a JSON patch (RFC 6902).
-func (s *StandIn) PatchJSON(ref engine.Ref, ops []Op, subresource string) Write {
+func (s *Fake) PatchJSON(ref engine.Ref, ops []Op, subresource string) Write {
 	return s.patch(ref, types.JSONPatchType, ops, subresource)
 }
 
 // PatchMerge returns a write that applies a JSON merge patch (RFC 7386).
-func (s *StandIn) PatchMerge(ref engine.Ref, patch map[string]any, subresource string) Write {
+func (s *Fake) PatchMerge(ref engine.Ref, patch map[string]any, subresource string) Write {
 	return s.patch(ref, types.MergePatchType, patch, subresource)
 }
 
-func (s *StandIn) patch(ref engine.Ref, pt types.PatchType, body any, subresource string) Write {
+func (s *Fake) patch(ref engine.Ref, pt types.PatchType, body any, subresource string) Write {
 	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		data, err := json.Marshal(body)
 		if err != nil {
@@ -56,7 +56,7 @@ func (s *StandIn) patch(ref engine.Ref, pt types.PatchType, body any, subresourc
 // PatchLive returns a write that edits the object's state at the time of the write. Like a
 // server-side merge, it never fails with Conflict. It fails with NotFound if the object is gone or
 // was recreated with another UID. change returns false if there is nothing to write.
-func (s *StandIn) PatchLive(ref engine.Ref, uid, subresource string, change func(content map[string]any) bool) Write {
+func (s *Fake) PatchLive(ref engine.Ref, uid, subresource string, change func(content map[string]any) bool) Write {
 	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		// On a server with other clients, the object may change between the read and the update.
 		for {
@@ -68,7 +68,7 @@ func (s *StandIn) PatchLive(ref engine.Ref, uid, subresource string, change func
 	}}
 }
 
-func (s *StandIn) patchLive(ref engine.Ref, uid, subresource string, change func(content map[string]any) bool) (*apiserver.Object, error) {
+func (s *Fake) patchLive(ref engine.Ref, uid, subresource string, change func(content map[string]any) bool) (*apiserver.Object, error) {
 	live, err := s.API.Get(ref)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func (s *StandIn) patchLive(ref engine.Ref, uid, subresource string, change func
 }
 
 // Delete returns a write that deletes an object. uid, if not empty, is a precondition.
-func (s *StandIn) Delete(ref engine.Ref, uid string, grace *int64) Write {
+func (s *Fake) Delete(ref engine.Ref, uid string, grace *int64) Write {
 	return Write{Verb: "delete", Ref: ref, Ignore: apierrors.IsNotFound, Do: func() (*apiserver.Object, error) {
 		opts := metav1.DeleteOptions{GracePeriodSeconds: grace}
 		if uid != "" {
@@ -96,7 +96,7 @@ func (s *StandIn) Delete(ref engine.Ref, uid string, grace *int64) Write {
 }
 
 // Bind returns a write that binds a pod to a node.
-func (s *StandIn) Bind(pod engine.Ref, node string) Write {
+func (s *Fake) Bind(pod engine.Ref, node string) Write {
 	return Write{Verb: "create", Ref: pod, Detail: "binding", Do: func() (*apiserver.Object, error) {
 		return nil, s.API.Bind(pod, node)
 	}}

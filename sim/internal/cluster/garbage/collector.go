@@ -25,13 +25,13 @@ type Options struct {
 	Latency time.Duration `setting:"garbage-collector.latency" pace:"true" about:"time from an owner's deletion until the garbage collector deletes a dependent"`
 }
 
-// StandIn defines the fake garbage collector for use in scenarios.
-var StandIn = fakekit.Define(fakekit.Definition{Name: "garbage-collector", Process: ProcessName, Stage: fakekit.Collector},
+// Fake defines the fake garbage collector for use in scenarios.
+var Fake = fakekit.Define(fakekit.Definition{Name: "garbage-collector", Process: ProcessName, Stage: fakekit.Collector},
 	Options{Latency: latency.Garbage},
 	func(s *fakekit.Site, o Options) (fakekit.Process, error) { return New(s.Host, o) },
 )
 
-var _ = implemented.ByFake(StandIn.Name)
+var _ = implemented.ByFake(Fake.Name)
 
 // A Server is an API server that can enumerate the objects of all kinds, as the simulated one can.
 type Server interface {
@@ -41,7 +41,7 @@ type Server interface {
 
 // A Collector is a running garbage collector.
 type Collector struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	o      Options
 	server Server
 	queues map[string]*fakekit.Queue // one work queue per kind
@@ -60,7 +60,7 @@ func New(h fakekit.Host, o Options) (*Collector, error) {
 	if !ok {
 		return nil, fmt.Errorf("want the simulated API server, which can list the objects of all kinds, found a %T", h.API)
 	}
-	c := &Collector{StandIn: fakekit.New(h, ProcessName), o: o, server: server,
+	c := &Collector{Fake: fakekit.New(h, ProcessName), o: o, server: server,
 		queues: map[string]*fakekit.Queue{}, owned: map[string]map[engine.Ref]bool{}, waiting: map[string]engine.Revision{}, gone: map[string]bool{}}
 	var related []engine.Ref
 	for object := range server.All() {

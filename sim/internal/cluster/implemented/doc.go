@@ -8,5 +8,5 @@
 //		Fields: implemented.FieldSet{Honoured: []string{"accessModes", "resources"}},
 //	})
 //
-// A claim with spec.dataSource then has a gap. Package vacuity turns gaps into warnings.
+// A claim with spec.dataSource then has a gap. Package checklint turns gaps into warnings.
 package implemented

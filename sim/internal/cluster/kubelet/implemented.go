@@ -2,7 +2,7 @@ package kubelet
 
 import "github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 
-var _ = implemented.ByFake(StandIn.Name, implemented.InPodSpecs("", podFields)...)
+var _ = implemented.ByFake(Fake.Name, implemented.InPodSpecs("", podFields)...)
 
 var podFields = implemented.FieldSet{
 	Honoured: []string{"activeDeadlineSeconds", "nodeName", "readinessGates", "restartPolicy", "securityContext", "terminationGracePeriodSeconds"},

@@ -51,8 +51,8 @@ type Options struct {
 	Pods []Behaviour
 }
 
-// StandIn defines the fake kubelet for use in scenarios.
-var StandIn = Of(nil)
+// Fake defines the fake kubelet for use in scenarios.
+var Fake = Of(nil)
 
 // Of returns the kubelet definition for a scenario with the given Behaviours. CNI ADD waits for the
 // Network and the ipam.AddressSource that other fake components have registered with Site.Offer, if any.
@@ -74,7 +74,7 @@ func Of(pods []Behaviour) fakekit.Definition {
 
 // A Kubelet is the running fake for the kubelets of all nodes.
 type Kubelet struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	o           Options
 	pods        *fakekit.View[fakekit.Pod]
 	workers     map[string]*worker    // one worker per pod, by "namespace/name"
@@ -90,7 +90,7 @@ type Kubelet struct {
 
 // New starts the kubelets.
 func New(h fakekit.Host, o Options) (*Kubelet, error) {
-	k := &Kubelet{StandIn: fakekit.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}, hostIPs: map[string]string{},
+	k := &Kubelet{Fake: fakekit.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}, hostIPs: map[string]string{},
 		connections: map[string]connection{}}
 	if o.Network == nil {
 		k.o.Network = noNetwork{}
@@ -100,7 +100,7 @@ func New(h fakekit.Host, o Options) (*Kubelet, error) {
 	if err != nil {
 		return nil, err
 	}
-	k.pods, err = fakekit.Watch(k.StandIn, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, k.podChanged)
+	k.pods, err = fakekit.Watch(k.Fake, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, k.podChanged)
 	return k, err
 }
 

@@ -22,17 +22,17 @@ import (
 // processName is the controller's process name in traces and fault schedules.
 const processName = "node-lifecycle-controller"
 
-// StandIn defines the fake node lifecycle controller for use in scenarios.
-var StandIn = fakekit.Define(fakekit.Definition{Name: "nodes", Process: processName, Stage: fakekit.ControlPlane}, struct{}{},
+// Fake defines the fake node lifecycle controller for use in scenarios.
+var Fake = fakekit.Define(fakekit.Definition{Name: "nodes", Process: processName, Stage: fakekit.ControlPlane}, struct{}{},
 	func(s *fakekit.Site, _ struct{}) (fakekit.Process, error) { return newController(s.Host) })
 
-var _ = implemented.ByFake(StandIn.Name, append(
+var _ = implemented.ByFake(Fake.Name, append(
 	implemented.InPodSpecs("tolerations", implemented.FieldSet{Honoured: []string{"effect", "key", "operator", "tolerationSeconds", "value"}}),
 	implemented.Subtree{Kind: fakekit.KindNode, At: "spec.taints", Fields: implemented.FieldSet{Honoured: []string{"effect", "key", "timeAdded", "value"}}},
 )...)
 
 type controller struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	queue *fakekit.Queue
 	// unhealthy marks, by name, the nodes that need a condition taint or have a NoExecute taint.
 	unhealthy map[string]bool
@@ -45,7 +45,7 @@ type controller struct {
 }
 
 func newController(h fakekit.Host) (*controller, error) {
-	c := &controller{StandIn: fakekit.New(h, processName), unhealthy: map[string]bool{}, markedUnready: map[string]bool{}, toleratingSince: map[types.UID]time.Duration{}}
+	c := &controller{Fake: fakekit.New(h, processName), unhealthy: map[string]bool{}, markedUnready: map[string]bool{}, toleratingSince: map[types.UID]time.Duration{}}
 	c.queue = c.NewQueue(fakekit.QueueOptions{Kind: fakekit.KindNode, Latency: 10 * time.Millisecond, Workers: 8}, c.reconcile)
 	for _, o := range h.API.List(fakekit.KindNode, "") {
 		c.onChange(o)

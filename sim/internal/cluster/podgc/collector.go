@@ -31,17 +31,17 @@ type Options struct {
 	Offset time.Duration `setting:"pod-gc.offset" below:"20s" about:"time of the pod garbage collector's first pass; it repeats every 20 s"`
 }
 
-// StandIn defines the fake pod garbage collector for use in scenarios.
-var StandIn = fakekit.Define(fakekit.Definition{Name: "pod-gc", Process: ProcessName, Stage: fakekit.Collector},
+// Fake defines the fake pod garbage collector for use in scenarios.
+var Fake = fakekit.Define(fakekit.Definition{Name: "pod-gc", Process: ProcessName, Stage: fakekit.Collector},
 	Options{},
 	func(s *fakekit.Site, o Options) (fakekit.Process, error) { return New(s.Host, o) },
 )
 
-var _ = implemented.ByFake(StandIn.Name)
+var _ = implemented.ByFake(Fake.Name)
 
 // A Collector is a running pod garbage collector.
 type Collector struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	o     Options
 	pods  *fakekit.View[fakekit.Pod]
 	nodes *fakekit.View[corev1.Node]
@@ -59,13 +59,13 @@ const byNode = "node"
 
 // New starts a collector.
 func New(h fakekit.Host, o Options) (*Collector, error) {
-	c := &Collector{StandIn: fakekit.New(h, ProcessName), o: o, garbage: map[string]bool{}, missingSince: map[string]time.Duration{}}
+	c := &Collector{Fake: fakekit.New(h, ProcessName), o: o, garbage: map[string]bool{}, missingSince: map[string]time.Duration{}}
 	var err error
-	c.nodes, err = fakekit.Watch(c.StandIn, fakekit.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], c.nodeChanged)
+	c.nodes, err = fakekit.Watch(c.Fake, fakekit.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], c.nodeChanged)
 	if err != nil {
 		return nil, err
 	}
-	c.pods, err = fakekit.Watch(c.StandIn, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, c.podChanged)
+	c.pods, err = fakekit.Watch(c.Fake, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, c.podChanged)
 	if err != nil {
 		return nil, err
 	}

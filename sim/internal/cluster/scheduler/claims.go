@@ -40,7 +40,7 @@ func (s *Scheduler) watchStorage() error {
 }
 
 func watch[T any](s *Scheduler, kind string, view **fakekit.View[T]) (err error) {
-	*view, err = fakekit.Watch(s.StandIn, kind, apiserver.WatchOptions{}, apiserver.As[T], func(ev fakekit.Event[T]) {
+	*view, err = fakekit.Watch(s.Fake, kind, apiserver.WatchOptions{}, apiserver.As[T], func(ev fakekit.Event[T]) {
 		s.storageChanged(isReserved(ev.Old) && !isReserved(ev.New))
 	})
 	return err

@@ -5,7 +5,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented/placement"
 )
 
-var _ = implemented.ByFake(StandIn.Name, append(implemented.InPodSpecs("", podFields), implemented.Subtree{Kind: "Node", At: "spec", Fields: nodeFields})...)
+var _ = implemented.ByFake(Fake.Name, append(implemented.InPodSpecs("", podFields), implemented.Subtree{Kind: "Node", At: "spec", Fields: nodeFields})...)
 
 var podFields = implemented.FieldSet{
 	Honoured: []string{"containers", "initContainers", "nodeName", "nodeSelector", "overhead", "schedulerName", "schedulingGates", "tolerations", "volumes"},

@@ -20,15 +20,15 @@ type Options struct {
 	Latency time.Duration `setting:"scheduler.latency" pace:"true" about:"how long kube-scheduler takes for one scheduling attempt"`
 }
 
-// StandIn defines the fake scheduler for use in scenarios.
-var StandIn = fakekit.Define(fakekit.Definition{Name: "scheduler", Process: ProcessName, Stage: fakekit.ControlPlane},
+// Fake defines the fake scheduler for use in scenarios.
+var Fake = fakekit.Define(fakekit.Definition{Name: "scheduler", Process: ProcessName, Stage: fakekit.ControlPlane},
 	Options{Latency: latency.Scheduling},
 	func(s *fakekit.Site, o Options) (fakekit.Process, error) { return New(s.Host, o) },
 )
 
 // A Scheduler is one running kube-scheduler.
 type Scheduler struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	nodes *fakekit.View[corev1.Node]
 	pods  *fakekit.View[fakekit.Pod]
 	// storage caches PVCs, volumes and storage classes. It is nil until a pod has claims.
@@ -47,7 +47,7 @@ type Scheduler struct {
 // New starts a scheduler.
 func New(h fakekit.Host, o Options) (*Scheduler, error) {
 	s := &Scheduler{
-		StandIn: fakekit.New(h, ProcessName),
+		Fake:    fakekit.New(h, ProcessName),
 		assumed: map[string]string{},
 		changed: map[string]bool{},
 		handle:  newPluginHandle(),
@@ -58,11 +58,11 @@ func New(h fakekit.Host, o Options) (*Scheduler, error) {
 		return nil, err
 	}
 	s.active = s.NewQueue(fakekit.QueueOptions{Kind: fakekit.KindPod, Latency: o.Latency, Backoff: podBackoff}, s.attempt)
-	s.nodes, err = fakekit.Watch(s.StandIn, fakekit.KindNode, apiserver.WatchOptions{}, readNode, s.nodeChanged)
+	s.nodes, err = fakekit.Watch(s.Fake, fakekit.KindNode, apiserver.WatchOptions{}, readNode, s.nodeChanged)
 	if err != nil {
 		return nil, err
 	}
-	s.pods, err = fakekit.Watch(s.StandIn, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, s.podChanged)
+	s.pods, err = fakekit.Watch(s.Fake, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, s.podChanged)
 	return s, err
 }
 

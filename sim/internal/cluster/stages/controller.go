@@ -15,8 +15,8 @@ const Name = "stages"
 // Process is the stage controller's process name in traces and fault schedules.
 const Process = "stage-controller"
 
-// StandIn returns the definition of a fake controller that runs the given KWOK Stages.
-func StandIn(all []*Stage) fakekit.Definition {
+// Fake returns the definition of a fake controller that runs the given KWOK Stages.
+func Fake(all []*Stage) fakekit.Definition {
 	return fakekit.Define(fakekit.Definition{Name: Name, Process: Process, Stage: fakekit.ControlPlane}, struct{}{},
 		func(s *fakekit.Site, _ struct{}) (fakekit.Process, error) {
 			c := fakekit.New(s.Host, Process)
@@ -24,7 +24,7 @@ func StandIn(all []*Stage) fakekit.Definition {
 			for _, stage := range all {
 				p := byKind[stage.kind]
 				if p == nil {
-					p = &controller{StandIn: c, started: c.Gate.Wall(), jobs: map[string]*job{}}
+					p = &controller{Fake: c, started: c.Gate.Wall(), jobs: map[string]*job{}}
 					byKind[stage.kind] = p
 					view, err := fakekit.Watch(c, stage.kind, apiserver.WatchOptions{}, metaOf, p.onEvent)
 					if err != nil {
@@ -42,7 +42,7 @@ func metaOf(r engine.Revision) *fakekit.Meta { m := fakekit.MetaOf(r); return &m
 
 // A controller runs the KWOK Stages of one kind.
 type controller struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	started time.Time
 	stages  []*Stage
 	view    *fakekit.View[fakekit.Meta]

@@ -34,13 +34,13 @@ type Neighbour struct {
 	Finalizer string
 }
 
-// StandIn returns the definition of a fake that plays the given neighbours.
-func StandIn(all []Neighbour) fakekit.Definition {
+// Fake returns the definition of a fake that plays the given neighbours.
+func Fake(all []Neighbour) fakekit.Definition {
 	return fakekit.Define(fakekit.Definition{Name: Name, Process: Process, Stage: fakekit.ControlPlane}, struct{}{},
 		func(s *fakekit.Site, _ struct{}) (fakekit.Process, error) {
 			process := fakekit.New(s.Host, Process)
 			for _, n := range all {
-				c := &controller{StandIn: process, Neighbour: n, handled: map[string]int64{}}
+				c := &controller{Fake: process, Neighbour: n, handled: map[string]int64{}}
 				if _, err := fakekit.Watch(process, cmp.Or(n.Kind.Key, n.Kind.Kind), apiserver.WatchOptions{}, metaOf, c.onEvent); err != nil {
 					return nil, err
 				}
@@ -53,7 +53,7 @@ func metaOf(r engine.Revision) *fakekit.Meta { m := fakekit.MetaOf(r); return &m
 
 // A controller plays one Neighbour.
 type controller struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	Neighbour
 	// handled holds, by UID, the generation for which the status is set or about to be. Writing it only
 	// once avoids a fight with a controller that writes the same fields.

@@ -5,7 +5,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 )
 
-var _ = implemented.ByFake(StandIn.Name, append(implemented.InPodSpecs("volumes.ephemeral.volumeClaimTemplate.spec", claimFields),
+var _ = implemented.ByFake(Fake.Name, append(implemented.InPodSpecs("volumes.ephemeral.volumeClaimTemplate.spec", claimFields),
 	implemented.Subtree{Kind: fakekit.KindClaim, At: "spec", Fields: claimFields},
 	implemented.Subtree{Kind: "StatefulSet", At: "spec.volumeClaimTemplates.spec", Fields: claimFields},
 	implemented.Subtree{Kind: fakekit.KindClass, Fields: classFields},

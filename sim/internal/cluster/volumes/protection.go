@@ -17,7 +17,7 @@ const protector = "volume-protection"
 var Protection = fakekit.Define(fakekit.Definition{Name: protector, Process: protector, Stage: fakekit.ControlPlane}, struct{}{}, newProtection)
 
 type protection struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	users claimUsers
 }
 

@@ -22,13 +22,13 @@ type options struct {
 	Latency time.Duration `setting:"volumes.latency" about:"how long it takes to provision, expand or delete a volume"`
 }
 
-// StandIn defines the fake storage driver, which serves all storage classes, for use in scenarios.
-var StandIn = fakekit.Define(
+// Fake defines the fake storage driver, which serves all storage classes, for use in scenarios.
+var Fake = fakekit.Define(
 	fakekit.Definition{Name: "volumes", Process: provisioner, Stage: fakekit.ControlPlane, Brings: []string{"persistentvolume-binder-controller"}},
 	options{Latency: latency.Volume}, newDriver)
 
 type driver struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	claims  *fakekit.View[corev1.PersistentVolumeClaim]
 	volumes *fakekit.View[corev1.PersistentVolume]
 	users   claimUsers
@@ -36,15 +36,15 @@ type driver struct {
 }
 
 func newDriver(s *fakekit.Site, o options) (_ fakekit.Process, err error) {
-	d := &driver{StandIn: fakekit.New(s.Host, provisioner), users: claimUsers{}}
+	d := &driver{Fake: fakekit.New(s.Host, provisioner), users: claimUsers{}}
 	d.queue = d.NewQueue(fakekit.QueueOptions{Kind: fakekit.KindClaim, Latency: o.Latency, Workers: 100}, d.reconcile)
-	d.claims, err = fakekit.Watch(d.StandIn, fakekit.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim],
+	d.claims, err = fakekit.Watch(d.Fake, fakekit.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim],
 		func(ev fakekit.Event[corev1.PersistentVolumeClaim]) { d.enqueue(ev.Key) })
 	if err != nil {
 		return nil, err
 	}
 	released := d.NewQueue(fakekit.QueueOptions{Kind: fakekit.KindVolume, Latency: o.Latency, Workers: 100}, d.reclaim)
-	d.volumes, err = fakekit.Watch(d.StandIn, fakekit.KindVolume, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolume],
+	d.volumes, err = fakekit.Watch(d.Fake, fakekit.KindVolume, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolume],
 		func(ev fakekit.Event[corev1.PersistentVolume]) {
 			if d.reclaim(ev.Key).Due() {
 				released.Add(ev.Key)

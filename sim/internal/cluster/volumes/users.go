@@ -8,7 +8,7 @@ import (
 )
 
 // claimUsers holds the pods that refer to each PVC, by claim key and pod name. It is not a
-// watch-based cache (standin.View), because that would add a simulation step for every write of any
+// watch-based cache (fakekit.View), because that would add a simulation step for every write of any
 // pod.
 type claimUsers map[string]map[string]*fakekit.Pod
 

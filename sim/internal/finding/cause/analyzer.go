@@ -9,7 +9,7 @@ import (
 // An Analyzer compares failing runs with one reference run. It is not safe for concurrent use: see
 // Clone.
 type Analyzer struct {
-	scenario  *run.Story
+	scenario  *run.LoadedScenario
 	underTest map[string]bool // the process names of the scenario's controllers
 	reference reference
 	programs  ProcessSources // nil unless there are several to choose from
@@ -39,8 +39,8 @@ type keyHistory struct {
 // New returns an analyzer whose reference is the run r, which had the given faults in addition to
 // those of its scenario.
 func New(r *run.Result, faults fault.Schedule) *Analyzer {
-	a := &Analyzer{scenario: r.Story, underTest: map[string]bool{}}
-	for _, c := range r.Story.Controllers {
+	a := &Analyzer{scenario: r.Scenario, underTest: map[string]bool{}}
+	for _, c := range r.Scenario.Controllers {
 		a.underTest[c.Name] = true
 	}
 	a.reference = reference{

@@ -66,7 +66,7 @@ func IsBuiltIn(name string) bool {
 }
 
 // demandOf returns the assertion of the named check, or nil.
-func demandOf(scenario *run.Story, name string) check.Demand {
+func demandOf(scenario *run.LoadedScenario, name string) check.Demand {
 	for i := range scenario.Expect {
 		if c := &scenario.Expect[i]; c.Name == name {
 			return c.Demand
@@ -84,7 +84,7 @@ func violationOf(all []run.OracleFailure, name string) *run.OracleFailure {
 }
 
 // checksLease reports whether the named check asserts that a former leader stops writing.
-func checksLease(scenario *run.Story, name string) bool {
+func checksLease(scenario *run.LoadedScenario, name string) bool {
 	_, is := demandOf(scenario, name).(*check.LeaderStops)
 	return is
 }

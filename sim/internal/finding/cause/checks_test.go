@@ -31,9 +31,9 @@ func TestAHotLoopForADeletedOwnerIsAViolation(t *testing.T) {
 	start := []engine.Step{{Point: engine.Point{Process: "op", Verb: "watch", Kind: "App"}}, step(engine.User, "delete", "App", metadata{"uid": "owner"}, nil)}
 	turn := []engine.Step{step("op", "create", "Service", nil, child), step("garbage-collector", "delete", "Service", child, nil)}
 	r := &run.Result{
-		Story:  &run.Story{Scenario: &scenario.Scenario{}},
-		Trace:  &engine.Trace{Steps: slices.Concat(start, slices.Repeat(turn, 40)), End: time.Millisecond},
-		Checks: []check.Result{{Name: check.HotLoop}},
+		Scenario: &run.LoadedScenario{Scenario: &scenario.Scenario{}},
+		Trace:    &engine.Trace{Steps: slices.Concat(start, slices.Repeat(turn, 40)), End: time.Millisecond},
+		Checks:   []check.Result{{Name: check.HotLoop}},
 	}
 	if got := New(r, nil).Violations(r); !slices.Equal(got, []string{check.HotLoop}) {
 		t.Errorf("expected a hot loop, found the violations %q", got)

@@ -137,14 +137,14 @@ func (q *inquiry) diagnose() Diagnosis {
 		d.Affects = strings.TrimSpace(v.Differences[0].Object.Kind + " " + v.Differences[0].Path())
 		return d
 	}
-	if slices.ContainsFunc(q.Run.Failed(), func(name string) bool { return checksLease(q.Run.Story, name) }) {
+	if slices.ContainsFunc(q.Run.Failed(), func(name string) bool { return checksLease(q.Run.Scenario, name) }) {
 		return q.usurpation()
 	}
 	broke := stepOf(q.steps, q.Check.After)
 	if broke >= 0 && !q.program.isRequest(&q.steps[broke]) {
 		broke = -1
 	}
-	switch demandOf(q.Run.Story, q.Check.Name).(type) {
+	switch demandOf(q.Run.Scenario, q.Check.Name).(type) {
 	case *check.AtMost, *check.GrowthEnds:
 		if broke >= 0 {
 			return q.surplus(broke)

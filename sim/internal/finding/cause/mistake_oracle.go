@@ -178,7 +178,7 @@ func (q stateInquiry) recreation(wrong oracle.Difference) Diagnosis {
 func (q stateInquiry) byEffect() (d Diagnosis) {
 	end := q.finalObjects()
 	var place Mistake // where the runs part, if that is known
-	switch demand := demandOf(q.Run.Story, q.Check.Name).(type) {
+	switch demand := demandOf(q.Run.Scenario, q.Check.Name).(type) {
 	case *check.DeletionsEnd:
 		for c := range q.allChanges { // the deletion that began first is to blame
 			if isTerminating(c.After) && isTerminating(end[c.Ref]) {

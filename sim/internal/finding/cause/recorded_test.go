@@ -146,7 +146,7 @@ func TestRecordedMistakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	scenarios := map[string]*run.Story{}
+	scenarios := map[string]*run.LoadedScenario{}
 	for _, scenario := range loaded {
 		scenarios[scenario.Metadata.Name] = scenario
 	}
@@ -203,7 +203,7 @@ type runs struct {
 }
 
 // faultsOf returns the faults that a scenario injects.
-func faultsOf(scenario *run.Story) (all fault.Schedule) {
+func faultsOf(scenario *run.LoadedScenario) (all fault.Schedule) {
 	for _, injected := range scenario.Schedule {
 		all = append(all, injected.Fault)
 	}
@@ -220,7 +220,7 @@ func (r *runs) analyzer() *cause.Analyzer {
 func (r *runs) diagnose() cause.Diagnosis {
 	failed := r.analyzer().FirstFailed(r.failing)
 	source := func(file string) []byte { return []byte(r.sources[file]) }
-	return cause.Diagnose(cause.TracedFailure{Run: r.failing, Check: failed, Faults: faultsOf(r.failing.Story), Passing: r.passing, Source: source})
+	return cause.Diagnose(cause.TracedFailure{Run: r.failing, Check: failed, Faults: faultsOf(r.failing.Scenario), Passing: r.passing, Source: source})
 }
 
 // id returns the ID of the finding: that of the mistake or, as for a panic, that of the cause.
@@ -240,7 +240,7 @@ func (r *runs) describe() string {
 			name = ""
 		}
 	}
-	analyzer, faults, d := r.analyzer(), faultsOf(r.failing.Story), r.diagnose()
+	analyzer, faults, d := r.analyzer(), faultsOf(r.failing.Scenario), r.diagnose()
 	cause := analyzer.Cause(r.failing)
 	section("mistake", strings.TrimSpace(fmt.Sprintf("%s in %q: %s", d.Mistake.Class, d.Mistake.Where, d.Mistake.What)))
 	section("mark", fmt.Sprintf("%+v", d.Mark))

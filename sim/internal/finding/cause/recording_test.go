@@ -102,7 +102,7 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	w.Close()
 	testfiles.Write(t, m.file(".json.gz"), compressed.String())
 
-	read := readRuns(t, m.file(".json.gz"), live.failing.Story)
+	read := readRuns(t, m.file(".json.gz"), live.failing.Scenario)
 	if diff := cmp.Diff(live.describe(), read.describe()); diff != "" {
 		t.Fatalf("the recording lacks something that the diagnosis reads (-live +recorded):\n%s", diff)
 	}
@@ -198,7 +198,7 @@ func (r *revision) Content() map[string]any { return r.Fields }
 func newRecording(r *runs) *recording {
 	rec := &recording{Sources: r.sources, numbers: map[engine.Revision]int{}}
 	rec.Failing, rec.Passing = rec.addRun(r.failing), rec.addRun(r.passing)
-	for i, f := range faultsOf(r.failing.Story) {
+	for i, f := range faultsOf(r.failing.Scenario) {
 		if slices.Contains(r.passingFaults, f) {
 			rec.PassingFaults = append(rec.PassingFaults, i)
 		}
@@ -251,7 +251,7 @@ func (rec *recording) addRevision(r engine.Revision) int {
 }
 
 // readRuns reads the recorded runs of a scenario.
-func readRuns(t *testing.T, path string, scenario *run.Story) *runs {
+func readRuns(t *testing.T, path string, scenario *run.LoadedScenario) *runs {
 	t.Helper()
 	compressed, err := os.ReadFile(path)
 	if err != nil {
@@ -276,11 +276,11 @@ func readRuns(t *testing.T, path string, scenario *run.Story) *runs {
 	return r
 }
 
-func (rec *recording) run(result *recordedRun, scenario *run.Story) *run.Result {
+func (rec *recording) run(result *recordedRun, scenario *run.LoadedScenario) *run.Result {
 	if result == nil {
 		return nil
 	}
-	r := &run.Result{Story: scenario, Status: run.Judged, Checks: result.Checks, Exits: result.Exits, Denials: result.Denials, Trace: rec.trace(result.Trace)}
+	r := &run.Result{Scenario: scenario, Status: run.Judged, Checks: result.Checks, Exits: result.Exits, Denials: result.Denials, Trace: rec.trace(result.Trace)}
 	for _, v := range result.Violations {
 		if v.Probe != nil {
 			v.OracleFailure.Probe = &run.Probe{Trace: rec.trace(v.Probe.Trace), First: v.Probe.First, Second: v.Probe.Second}

@@ -42,7 +42,7 @@ func runOf(t *testing.T, writes string) *run.Result {
 		}
 	}
 	scenario := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}
-	return &run.Result{Trace: trace, Story: &run.Story{Scenario: scenario}}
+	return &run.Result{Trace: trace, Scenario: &run.LoadedScenario{Scenario: scenario}}
 }
 
 // differs returns a difference in the object "KIND NAME".

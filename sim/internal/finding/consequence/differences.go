@@ -56,7 +56,7 @@ func (f *failure) differences(name string) (all []oracle.Difference) {
 	if i := slices.IndexFunc(f.run.Violations, func(v run.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		return f.run.Violations[i].Differences
 	}
-	for _, c := range f.run.Story.Expect {
+	for _, c := range f.run.Scenario.Expect {
 		if ends, is := c.Demand.(*check.Ends); is && c.Name == name {
 			for _, m := range ends.Mismatches(func(kind, key string) map[string]any { return f.end.Content(engine.ParseKey(kind, key)) }) {
 				all = append(all, oracle.Difference{Object: m.Object, Field: m.Field, Change: oracle.Changed, Expected: m.Expected, Found: m.Found})

@@ -21,7 +21,7 @@ type failure struct {
 
 func newFailure(run *run.Result) *failure {
 	var processes []string
-	for _, c := range run.Story.Controllers {
+	for _, c := range run.Scenario.Controllers {
 		processes = append(processes, c.Name)
 	}
 	ledger := state.NewLedger(run.Trace, processes)
@@ -52,8 +52,8 @@ func Of(result *run.Result, name string, rank HealingRank, heals Healing) Level 
 	case oracle.NoMoreThanNeeded:
 		return f.ofSurplus()
 	}
-	if i := slices.IndexFunc(result.Story.Expect, func(c check.Check) bool { return c.Name == name }); i >= 0 {
-		switch result.Story.Expect[i].Demand.(type) {
+	if i := slices.IndexFunc(result.Scenario.Expect, func(c check.Check) bool { return c.Name == name }); i >= 0 {
+		switch result.Scenario.Expect[i].Demand.(type) {
 		case *check.ComplaintsEnd:
 			return WrongStatus
 		case *check.Ends:

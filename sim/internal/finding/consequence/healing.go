@@ -100,7 +100,7 @@ func HealingOf(result func(run.Aftermath) *run.Result, name string) Healing {
 
 // HealingApplies reports whether a check of a scenario is about a state that may heal, as opposed to something
 // that happened, such as a panic.
-func HealingApplies(s *run.Story, name string) bool {
+func HealingApplies(s *run.LoadedScenario, name string) bool {
 	for _, c := range s.Expect {
 		switch c.Demand.(type) {
 		case *check.Oracle, *check.Ends, *check.Eventually, *check.NotAtEnd, *check.DeletionsEnd:
@@ -121,7 +121,7 @@ type study struct {
 // outcome reports whether the check holds after an aftermath, and whether the run can tell.
 func (s *study) outcome(r *run.Result) (healed, known bool) {
 	i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == s.name })
-	if r.Status != run.Judged || i < 0 || !HealingApplies(r.Story, s.name) || r.Checks[i].Vacuous ||
+	if r.Status != run.Judged || i < 0 || !HealingApplies(r.Scenario, s.name) || r.Checks[i].Vacuous ||
 		slices.Contains(r.Failed(), check.HotLoop) || slices.ContainsFunc(r.Exits, func(e run.Exit) bool { return e.Panicked }) {
 		return false, false
 	}

@@ -130,7 +130,7 @@ const longestBackoff = 17 * time.Minute
 
 // hasFault reports whether the run has a fault, or a timeline that restarts the operator.
 func (w *weighing) hasFault() bool {
-	return len(w.Faults) > 0 || slices.ContainsFunc(w.run.Story.Timeline, func(e scenario.Event) bool {
+	return len(w.Faults) > 0 || slices.ContainsFunc(w.run.Scenario.Timeline, func(e scenario.Event) bool {
 		restart, is := e.Do.(*event.Restart)
 		return is && w.ledger.ActorOf(restart.Process) == state.ByOperator
 	})

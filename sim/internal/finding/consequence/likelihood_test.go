@@ -95,7 +95,7 @@ func TestARestartOfTheOperatorInTheTimelineIsAFault(t *testing.T) {
 	heals := Circumstances{Healing: Healing{Way: ByItself, After: metav1.Duration{Duration: 3 * time.Minute}}}
 	for process, want := range map[string]Level{"operator": Minor, "kube-scheduler": Drift} {
 		r := runOf(t, "")
-		r.Story.Timeline = []scenario.Event{{Do: &event.Restart{Process: process}}}
+		r.Scenario.Timeline = []scenario.Event{{Do: &event.Restart{Process: process}}}
 		if got, _ := Weigh(Drift, r, oracle.SameEnd, heals); got != want {
 			t.Errorf("a restart of %s: got %v, want %v", process, got, want)
 		}

@@ -134,9 +134,9 @@ func TestPlansPassAfterAFix(t *testing.T) {
 			}
 			for _, fix := range append(c.fixes, "none") {
 				for _, cluster := range givens {
-					given := withoutFakes(r.Story.Given)
+					given := withoutFakes(r.Scenario.Given)
 					if cluster == "envtest" {
-						given.StandIns = nil
+						given.Fakes = nil
 					}
 					fixed, err := (rehearser{p}).rehearse(r, given, runner(t, fix))
 					if err != nil || !(rehearser{p}).passesIn(fixed) {

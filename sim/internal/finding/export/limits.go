@@ -43,7 +43,7 @@ func (p *planner) findLimits() {
 	case isStatus && slices.ContainsFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref.Kind == "Pod" }):
 		lacks("scheduler, kubelet or workload controllers", "the expected status is that of an object whose pods run")
 	}
-	if slices.ContainsFunc(p.Story.Given.Objects, func(o scenario.Object) bool { return jsonobj.Field(o.Content, "webhooks") != nil }) {
+	if slices.ContainsFunc(p.Scenario.Given.Objects, func(o scenario.Object) bool { return jsonobj.Field(o.Content, "webhooks") != nil }) {
 		p.notes = append(p.notes, "The simulation ran the operator with its webhooks.")
 	}
 }

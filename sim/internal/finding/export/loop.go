@@ -27,7 +27,7 @@ func asLoop(r *run.Result, failed check.Result) *loopCheck {
 	if failed.Name == check.HotLoop {
 		return &loopCheck{failed, true}
 	}
-	for _, c := range r.Story.Expect {
+	for _, c := range r.Scenario.Expect {
 		if c.Name != failed.Name || failed.Vacuous {
 			continue
 		}

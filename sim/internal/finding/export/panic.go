@@ -43,7 +43,7 @@ func (p *planner) untilPanic(all []action) ([]action, error) {
 	}
 	for _, e := range p.Events {
 		if e.Failed && e.Step <= p.crash.step && p.Trace.Steps[e.Step].Point.Verb != "delete" {
-			return nil, fmt.Errorf("line %d: expected that the API server accepts each write before the panic, found: %s", p.Story.Timeline[e.Index].Pos.Line, p.Trace.Steps[e.Step].Outcome)
+			return nil, fmt.Errorf("line %d: expected that the API server accepts each write before the panic, found: %s", p.Scenario.Timeline[e.Index].Pos.Line, p.Trace.Steps[e.Step].Outcome)
 		}
 	}
 	if all = slices.DeleteFunc(all, func(a action) bool { return a.step >= p.crash.step }); len(all) == 0 {

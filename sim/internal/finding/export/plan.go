@@ -109,7 +109,7 @@ type recording struct {
 
 func record(r *run.Result) recording {
 	var processes []string
-	for _, c := range r.Story.Controllers {
+	for _, c := range r.Scenario.Controllers {
 		processes = append(processes, c.Name)
 	}
 	return recording{r, state.NewLedger(r.Trace, processes)}
@@ -118,7 +118,7 @@ func record(r *run.Result) recording {
 // locate returns an object of the run, still in its namespace. It returns false if kubectl cannot name the object,
 // because that is a record of a fake, or because its name is generated.
 func (r recording) locate(ref engine.Ref) (object, bool) {
-	resources := r.Story.Simulator().Resources()
+	resources := r.Scenario.Simulator().Resources()
 	i := slices.IndexFunc(resources, func(k apiserver.Resource) bool {
 		return k.Key == ref.Kind || k.Key == "" && k.Kind == ref.Kind || k.Kind+"."+k.Group == ref.Kind
 	})
@@ -152,7 +152,7 @@ func planOf(r *run.Result, o options) (*ExportPlan, error) {
 		return nil, fmt.Errorf("expected a run with a verdict, found one that is %s", r.Status)
 	case !r.Red():
 		return nil, errors.New("expected a run that fails, found that it passes: export the finding from the code that still has the bug")
-	case len(r.Story.Schedule)+len(r.Story.Informers) > 0:
+	case len(r.Scenario.Schedule)+len(r.Scenario.Informers) > 0:
 		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
 	}
 	isWanted := func(name string) bool { return o.check == "" || name == o.check }
@@ -185,7 +185,7 @@ func whyNoObject(r *run.Result) error {
 // keeps the pauses of the scenario, and leaves out a run with fakes: only Rehearse can prove either needless.
 func ScriptOf(r *run.Result, name string) string {
 	p, err := planOf(r, options{check: name, wholePauses: true})
-	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
+	if err != nil || len(fakesOf(r.Scenario.Given)) > 0 {
 		return ""
 	}
 	script, _ := p.Script(OwnNamespaces) // vmreplay export tells the reason

@@ -19,7 +19,7 @@ import (
 )
 
 // A ScenarioRunner runs a scenario with the code of a finding.
-type ScenarioRunner func(*run.Story) *run.Result
+type ScenarioRunner func(*run.LoadedScenario) *run.Result
 
 // Rehearse returns the plan of a failing run, after further runs have shown that the plan fails in the same way.
 func Rehearse(r *run.Result, run ScenarioRunner) (*ExportPlan, error) {
@@ -37,7 +37,7 @@ func rehearseWith(r *run.Result, run ScenarioRunner, o options) (*ExportPlan, er
 	if err != nil {
 		return nil, err
 	}
-	given, rehearsed := withoutFakes(r.Story.Given), p
+	given, rehearsed := withoutFakes(r.Scenario.Given), p
 	whole, err := rehearser{p}.showsBug(r, given, run)
 	if err != nil {
 		// The operator may watch only the namespace of its sample.
@@ -64,8 +64,8 @@ type rehearser struct{ *ExportPlan }
 
 // explain says what a rehearsal without fakes has lacked.
 func (p rehearser) explain(failure error, failing *run.Result, run ScenarioRunner) error {
-	if fakes := fakesOf(failing.Story.Given); len(fakes) > 0 {
-		_, err := p.showsBug(failing, failing.Story.Given, run)
+	if fakes := fakesOf(failing.Scenario.Given); len(fakes) > 0 {
+		_, err := p.showsBug(failing, failing.Scenario.Given, run)
 		if err == nil {
 			return fmt.Errorf("the finding needs a fake: without the scenario's %s, %w", strings.Join(fakes, " and "), failure)
 		}
@@ -77,8 +77,8 @@ func (p rehearser) explain(failure error, failing *run.Result, run ScenarioRunne
 // whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.
 func (p rehearser) whyNotInEnvtest(failing *run.Result, whole recording, run ScenarioRunner) error {
 	const lacks = "envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, "
-	given := whole.Story.Given
-	given.StandIns, given.Pods = nil, nil
+	given := whole.Scenario.Given
+	given.Fakes, given.Pods = nil, nil
 	bare, err := p.showsBug(failing, given, run)
 	if err != nil {
 		return fmt.Errorf(lacks+"%w: export a script instead", err)
@@ -97,7 +97,7 @@ func fakesOf(g scenario.Given) []string {
 	has := map[string]bool{
 		"applications": len(g.Applications) > 0, "exec": len(g.Exec) > 0, "logs": len(g.Logs) > 0, "neighbours": len(g.Neighbours) > 0,
 		"stages": len(g.Stages) > 0, "systems": len(g.Systems) > 0, "webhooks": len(g.Webhooks) > 0,
-		"pods": len(g.Pods) > len(plain.Pods), "fakes": len(g.StandIns) > len(plain.StandIns),
+		"pods": len(g.Pods) > len(plain.Pods), "fakes": len(g.Fakes) > len(plain.Fakes),
 	}
 	maps.DeleteFunc(has, func(_ string, is bool) bool { return !is })
 	return slices.Sorted(maps.Keys(has))
@@ -108,8 +108,8 @@ func withoutFakes(g scenario.Given) scenario.Given {
 		// startWithout stands for the rest of the installation, which a cluster has.
 		return !reflect.DeepEqual(p, scenario.Pods{Match: p.Match, Image: p.Image, StartWithout: p.StartWithout, Pos: p.Pos})
 	})}
-	g.StandIns = slices.DeleteFunc(slices.Clone(g.StandIns), func(name string) bool {
-		return !slices.ContainsFunc(cluster.StandIns(), func(d fakekit.Definition) bool { return d.Name == name })
+	g.Fakes = slices.DeleteFunc(slices.Clone(g.Fakes), func(name string) bool {
+		return !slices.ContainsFunc(cluster.Fakes(), func(d fakekit.Definition) bool { return d.Name == name })
 	})
 	return g
 }
@@ -150,7 +150,7 @@ const commandTime = 100 * time.Millisecond
 // rehearse runs the steps in the cluster of a failing run, with other initial state. It fails if a write is rejected, or
 // if a wait would not end.
 func (p rehearser) rehearse(failing *run.Result, given scenario.Given, result ScenarioRunner) (recording, error) {
-	s := *failing.Story.Scenario
+	s := *failing.Scenario.Scenario
 	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, scenario.Verdicts{}, 0
 	now := failing.Trace.Steps[failing.Events[0].Step].At
 	add := func(do event.Action) {
@@ -179,7 +179,7 @@ func (p rehearser) rehearse(failing *run.Result, given scenario.Given, result Sc
 		}
 	}
 	s.Until = now + p.hold + p.timeout
-	compiled, err := failing.Story.Simulator().Compile(&s)
+	compiled, err := failing.Scenario.Simulator().Compile(&s)
 	if err != nil {
 		return recording{}, err
 	}

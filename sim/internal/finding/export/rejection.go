@@ -38,7 +38,7 @@ func validatorsOf(r recording) (names []string) {
 			}
 		}
 	}
-	for _, o := range r.Story.Given.Objects {
+	for _, o := range r.Scenario.Given.Objects {
 		add(o.Content)
 	}
 	for _, o := range r.ledger.Objects {

@@ -10,11 +10,11 @@ import (
 
 func TestOnlyTheOperatorsRejectionIsAFix(t *testing.T) {
 	r, p := sticky.plan(t)
-	given := r.Story.Given.Objects
+	given := r.Scenario.Given.Objects
 	hooks := scenario.Object{Content: map[string]any{"kind": "ValidatingWebhookConfiguration", "webhooks": []any{map[string]any{"name": "own.example"}}}}
-	r.Story.Given.Objects = append(slices.Clone(given), hooks)
+	r.Scenario.Given.Objects = append(slices.Clone(given), hooks)
 	p.validators = validatorsOf(record(r))
-	r.Story.Given.Objects = given
+	r.Scenario.Given.Objects = given
 	script, _ := p.Script(OwnNamespaces)
 	for refusal, want := range map[string]int{
 		`admission webhook "own.example" denied the request: immutable`:                     0,

@@ -51,7 +51,7 @@ func (p *planner) plan(r *run.Result, begin func([]action) ([]action, error), co
 	if err != nil {
 		return nil, err
 	}
-	p.about, p.manifests, p.awaited, p.timeout = p.Story.Description, map[engine.Ref]map[string]any{}, absent, patience
+	p.about, p.manifests, p.awaited, p.timeout = p.Scenario.Description, map[engine.Ref]map[string]any{}, absent, patience
 	p.validators = validatorsOf(p.recording)
 	p.carryGiven(actions)
 	for i, a := range actions {
@@ -81,7 +81,7 @@ func (p *planner) expectValue(all []action) (_ []action, err error) {
 // actions returns the events that changed the cluster.
 func (p *planner) actions() (all []action, _ error) {
 	for _, e := range p.Events {
-		a := action{Event: &p.Story.Timeline[e.Index], step: e.Step}
+		a := action{Event: &p.Scenario.Timeline[e.Index], step: e.Step}
 		point := a.Point()
 		a.target = engine.ParseKey(point.Kind, point.Object)
 		switch a.Do.(type) {
@@ -118,7 +118,7 @@ func (p *planner) carryGiven(actions []action) {
 	own := slices.DeleteFunc(slices.Clone(p.ledger.Objects), func(o *state.Object) bool {
 		return !slices.ContainsFunc(actions, func(a action) bool { return o.Created() == a.step || o.IsSpec() && o.Ref == a.target })
 	})
-	for _, given := range p.Story.Given.Objects {
+	for _, given := range p.Scenario.Given.Objects {
 		ref := engine.ParseKey(given.Kind, given.Key())
 		isTarget := slices.ContainsFunc(actions, func(a action) bool { return a.target == ref })
 		isBeside := slices.ContainsFunc(own, func(o *state.Object) bool { return o.Ref.Namespace == ref.Namespace })

@@ -53,7 +53,7 @@ func deletion(kind, more string) string {
 	return "delete: {kind: " + kind + ", name: default/shop, " + more + "}"
 }
 
-func (b bug) story(t *testing.T) *run.Story {
+func (b bug) scenario(t *testing.T) *run.LoadedScenario {
 	t.Helper()
 	check := b.check
 	if !strings.Contains(check, ":") {
@@ -86,13 +86,13 @@ func (b bug) story(t *testing.T) *run.Story {
 }
 
 func runner(t *testing.T, quirks string) ScenarioRunner {
-	return func(s *run.Story) *run.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
+	return func(s *run.LoadedScenario) *run.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
 }
 
 func (b bug) export(t *testing.T) (*run.Result, *ExportPlan, error) {
 	t.Helper()
 	run := runner(t, b.quirks)
-	r := run(b.story(t))
+	r := run(b.scenario(t))
 	p, err := Rehearse(r, run)
 	return r, p, err
 }

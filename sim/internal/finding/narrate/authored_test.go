@@ -24,7 +24,7 @@ func TestTitleAndEffectOfACheck(t *testing.T) {
 	} {
 		f := failure(&engine.Trace{})
 		test.declared.Name, f.Check.Vacuous = f.Check.Name, test.vacuous
-		f.Run.Story.Expect = []check.Check{test.declared}
+		f.Run.Scenario.Expect = []check.Check{test.declared}
 		a := f.Account()
 		if got := strings.Join(append([]string{a.Title, f.ReplacedTitle()}, a.Effect...), "|"); got != test.want {
 			t.Errorf("want %q, got %q", test.want, got)

@@ -176,8 +176,8 @@ func (f *FailingRun) writtenCheck() string {
 
 // declared returns the scenario's declaration of the check, or nil for a built-in check.
 func (f *FailingRun) declared() *check.Check {
-	if i := slices.IndexFunc(f.Run.Story.Expect, func(c check.Check) bool { return c.Name == f.Check.Name }); i >= 0 {
-		return &f.Run.Story.Expect[i]
+	if i := slices.IndexFunc(f.Run.Scenario.Expect, func(c check.Check) bool { return c.Name == f.Check.Name }); i >= 0 {
+		return &f.Run.Scenario.Expect[i]
 	}
 	return nil
 }
@@ -191,7 +191,7 @@ func (f *FailingRun) demand() check.Demand {
 
 // isTested reports whether a process is a controller of the scenario.
 func (f *FailingRun) isTested(process string) bool {
-	for _, c := range f.Run.Story.Controllers {
+	for _, c := range f.Run.Scenario.Controllers {
 		if c.Name == process || strings.HasPrefix(process, c.Name+"-") { // replicas are numbered
 			return true
 		}
@@ -201,7 +201,7 @@ func (f *FailingRun) isTested(process string) bool {
 
 // operator names the code under test as a whole.
 func (f *FailingRun) operator() string {
-	if controllers := f.Run.Story.Controllers; len(controllers) == 1 {
+	if controllers := f.Run.Scenario.Controllers; len(controllers) == 1 {
 		return actor(controllers[0].Name)
 	}
 	return "the operator"

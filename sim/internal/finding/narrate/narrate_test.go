@@ -37,8 +37,8 @@ func update(process, kind, object string) engine.Step {
 }
 
 func failure(t *engine.Trace, violations ...run.OracleFailure) *FailingRun {
-	scenario := &run.Story{Scenario: &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}}
-	return &FailingRun{Run: &run.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
+	scenario := &run.LoadedScenario{Scenario: &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}}
+	return &FailingRun{Run: &run.Result{Scenario: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
 }
 
 func TestFaults(t *testing.T) {

@@ -70,7 +70,7 @@ func (f *FailingRun) keyFate() []string {
 	if hasPath && f.Mark.Act != "" && f.Mark.Act != cause.RunsLast {
 		return nil
 	}
-	for _, k := range check.Keys(f.Run.Trace, f.Check.At, check.Limiters(f.Run.Story.Expect)...) {
+	for _, k := range check.Keys(f.Run.Trace, f.Check.At, check.Limiters(f.Run.Scenario.Expect)...) {
 		if k.Process != f.Cause.Process || k.Queue != f.Cause.Queue || k.Name != f.Cause.Key {
 			continue
 		}

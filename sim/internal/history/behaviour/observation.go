@@ -50,9 +50,9 @@ func ObservationOf(r *run.Result) *Observation {
 	untraced := r.UntracedChecks()
 	result.Outcomes = slices.DeleteFunc(result.Outcomes, func(o Passing) bool { return slices.Contains(untraced, o.check) })
 	result.Unapplied = slices.DeleteFunc(slices.Clone(r.Unapplied), func(point string) bool {
-		return slices.ContainsFunc(r.Story.Schedule, func(f scenario.Fault) bool { return f.Point == point && f.Optional })
+		return slices.ContainsFunc(r.Scenario.Schedule, func(f scenario.Fault) bool { return f.Point == point && f.Optional })
 	})
-	for _, c := range r.Story.Controllers {
+	for _, c := range r.Scenario.Controllers {
 		if c.Type == run.TypeTree {
 			result.Processes = append(result.Processes, c.Name)
 		}

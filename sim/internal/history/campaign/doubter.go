@@ -46,7 +46,7 @@ func (j doubter) doubtAbout(v *loop.Violation, f *finding.Finding) doubt.Doubt {
 		return doubt.Doubt{Needs: f.Doubt, Remedy: f.Remedy}
 	}
 	run := f.Diagnosis.Run
-	if program := st.Subject.AbsentComponent(run); program != "" && consequence.HealingApplies(run.Story, f.Cause.Check) {
+	if program := st.Subject.AbsentComponent(run); program != "" && consequence.HealingApplies(run.Scenario, f.Cause.Check) {
 		f.Rename(ids.OfMistake(ids.AbsentComponent, program, ""))
 		return doubt.Doubt{Needs: program, Remedy: "run that program too, or add a neighbour that removes its finalizer"}
 	}

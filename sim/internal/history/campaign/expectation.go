@@ -42,11 +42,11 @@ func (ff *FaultFree) unfounded(t *loop.T, sc *history.Scenario, f *finding.Findi
 // has never had. The operator need not create anything for an object that is gone.
 func lacksOnlyUnneeded(r *run.Result, l *state.Ledger, kind string) bool {
 	end := l.End()
-	i := slices.IndexFunc(r.Story.Expect, func(c check.Check) bool { return c.Name == oracle.SameEnd })
+	i := slices.IndexFunc(r.Scenario.Expect, func(c check.Check) bool { return c.Name == oracle.SameEnd })
 	if i < 0 || slices.ContainsFunc(end.Specs(), func(o *state.Object) bool { return o.Content()["kind"] == kind }) {
 		return false
 	}
-	ends, is := r.Story.Expect[i].Demand.(*check.Ends)
+	ends, is := r.Scenario.Expect[i].Demand.(*check.Ends)
 	return is && !slices.ContainsFunc(ends.Mismatches(func(kind, key string) map[string]any { return end.Content(engine.ParseKey(kind, key)) }),
 		func(m check.Mismatch) bool {
 			return slices.ContainsFunc(l.Objects, func(o *state.Object) bool { return o.Ref == m.Object })
@@ -105,7 +105,7 @@ func (ff *FaultFree) changesHistory(t *loop.T, sc *history.Scenario, f *finding.
 func isReordered(r *run.Result) bool {
 	var latest time.Duration
 	for _, e := range r.Events {
-		if at := r.Story.Timeline[e.Index].At; at != nil {
+		if at := r.Scenario.Timeline[e.Index].At; at != nil {
 			if *at < latest {
 				return true
 			}

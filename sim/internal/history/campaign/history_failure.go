@@ -36,7 +36,7 @@ func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Dispositio
 	v.About.Budget = k.budgetReaching() // a baseline entry needs the budget that runs this history
 	switch {
 	case generate.FailedCheck(r, seen.Check) != nil:
-	case r.Status == run.Judged && (!confirmed || !haveSameInputs(r.Story, seen.Run.Story)):
+	case r.Status == run.Judged && (!confirmed || !haveSameInputs(r.Scenario, seen.Run.Scenario)):
 		return loop.Disposition{Provisional: true}
 	case r.Status == run.Judged:
 		r.Status, r.Detail = run.Nondeterministic, "the check "+seen.Check+" failed in one run, and passes in the next"
@@ -63,7 +63,7 @@ func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Dispositio
 
 // haveSameInputs reports whether two scenarios have the same CRDs and permissions. Another history may add one while
 // a failure waits for its analysis.
-func haveSameInputs(a, b *run.Story) bool {
+func haveSameInputs(a, b *run.LoadedScenario) bool {
 	return len(a.Simulator().Resources()) == len(b.Simulator().Resources()) && len(a.Given.RBAC.Allow) == len(b.Given.RBAC.Allow)
 }
 

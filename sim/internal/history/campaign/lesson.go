@@ -132,7 +132,7 @@ func (l *Learner) suspectLateReplies(sc *history.Scenario, r *run.Result) {
 	var late fault.Schedule
 	for i := range r.Trace.Steps {
 		s := &r.Trace.Steps[i]
-		underTest := slices.ContainsFunc(r.Story.Controllers, func(c scenario.Controller) bool { return c.Name == s.Point.Process })
+		underTest := slices.ContainsFunc(r.Scenario.Controllers, func(c scenario.Controller) bool { return c.Name == s.Point.Process })
 		if underTest && engine.IsWrite(s.Point.Verb) && s.Point.N <= maxLateReplies && len(s.Changes) > 0 && !cause.IsHeartbeat(s.Changes[0]) {
 			late = append(late, engine.Fault{Point: s.Point.String(), Effect: fault.LateReply(freshCache.Answer)})
 		}

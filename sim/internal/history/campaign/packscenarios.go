@@ -102,7 +102,7 @@ func (ps *PackScenarios) RunOne(t *loop.T, of operator.ProfileScenario) (*PackSc
 		primary := triage.Primary(r)[0].Name
 		err = t.Report(loop.Violation{
 			About: sc.about, Run: r, Check: primary, Processes: diagnose.Processes(ps.Subject.Operator),
-			Trigger: []string{r.Story.Description}, Claim: sc.bugShownBy(primary),
+			Trigger: []string{r.Scenario.Description}, Claim: sc.bugShownBy(primary),
 		}).Unsaved
 	default:
 		ps.Log.Notifyf(render.Ran, "%s: %d steps", sc.Name, len(r.Trace.Steps))

@@ -103,19 +103,19 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenariofiles.Selection, pat
 	if err != nil {
 		return err
 	}
-	name := l.Story.Metadata.Name
+	name := l.Scenario.Metadata.Name
 	isSaved := ids.IsSaved(name)
 	origin, _ := generated.AuthorOf(path)
 	recorded := origin == generated.Generated
 	if isSaved || recorded {
-		pf.Subject.UseCurrentRoles(l.Story)
+		pf.Subject.UseCurrentRoles(l.Scenario)
 	}
-	judge := func(sc *run.Story) *run.Result {
+	judge := func(sc *run.LoadedScenario) *run.Result {
 		world := *l
-		world.Story = sc
+		world.Scenario = sc
 		return t.One(loop.Case{World: &world, Seed: 1, Confirm: true, Stacks: true}).Result
 	}
-	replayed := similar.Search(judge(l.Story), nil, judge)
+	replayed := similar.Search(judge(l.Scenario), nil, judge)
 	r := replayed.Run
 	if r.Status != run.Aborted {
 		for _, remark := range replayed.Remarks() {
@@ -148,13 +148,13 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenariofiles.Selection, pat
 // surpriseOf returns the violation of a file that does not go as it expects. recorded reports that init generated the file.
 func surpriseOf(about *finding.Report, r *run.Result, recorded bool) loop.Violation {
 	v := loop.Violation{About: about, Origin: loop.FromProject, Run: r, Check: "verdicts", Message: r.Surprise()}
-	if failed := triage.Primary(r, r.Story.Expected(r.Variant)...); len(failed) > 0 {
+	if failed := triage.Primary(r, r.Scenario.Expected(r.Variant)...); len(failed) > 0 {
 		v.Check, v.Message = failed[0].Name, ""
 	}
 	if recorded {
 		v.Origin = loop.FromInit
 	}
-	for _, c := range r.Story.Controllers {
+	for _, c := range r.Scenario.Controllers {
 		v.Processes = append(v.Processes, c.Name)
 	}
 	return v

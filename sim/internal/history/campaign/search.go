@@ -250,15 +250,15 @@ func (one *faultSearch) report(running *faults.Search, f *finding.Finding) error
 		f.Notes = append(f.Notes, s.Guesses.Notes(sc, f.Diagnosis.Run)...)
 	}
 	if sc != nil && sc.Generated {
-		f.Story = append(TriggerOf(sc), f.Story...)
+		f.Narrative = append(TriggerOf(sc), f.Narrative...)
 	}
 	if sc == nil && one.guided != nil && len(f.Schedule) == 0 { // the scenario itself is the trigger
-		f.Story = []string{one.start.Scenario.Description}
+		f.Narrative = []string{one.start.Scenario.Description}
 	}
 	one.reported = true
 	v := loop.Violation{About: one.about, Check: f.Cause.Check, Finding: f, Draft: searchedDraft{running, one.start}, Judge: s.FaultFree.judgeOf(sc)}
 	if s.FaultFree.reference(sc) != nil && f.Diagnosis != nil && !s.Triage.Findings.NeedsNoControl(f) && !stop.Hurried(s.Scope.Context()) {
-		v.NeedsTiming = triage.NeedsTiming(faults.Rerun(f), loop.Case{Schedule: f.Schedule}, f.Diagnosis.Run.Story, f.Cause.Check)
+		v.NeedsTiming = triage.NeedsTiming(faults.Rerun(f), loop.Case{Schedule: f.Schedule}, f.Diagnosis.Run.Scenario, f.Cause.Check)
 	}
 	return one.task.Report(v).Unsaved
 }
@@ -306,11 +306,11 @@ func (s *Searcher) searchFile(t *loop.T, selection scenariofiles.Selection, path
 
 // recall returns workers that take the outcomes of schedules from the Memory, or add them there.
 func (s *Searcher) recall(p *faults.Player, workers faults.WorkerSet) (all faults.WorkerSet) {
-	files, err := s.Scratch.Key(p.Story.Pos.File)
+	files, err := s.Scratch.Key(p.Scenario.Pos.File)
 	if err != nil {
 		return workers
 	}
-	outer := scenariofiles.HashOfOuterInputs(p.Story)
+	outer := scenariofiles.HashOfOuterInputs(p.Scenario)
 	for _, play := range workers {
 		all = append(all, func(schedule fault.Schedule) (*faults.ScheduleOutcome, error) {
 			key := shard.KeyOf([]byte("schedule"), files[:], outer, []byte(p.Identify(schedule)))

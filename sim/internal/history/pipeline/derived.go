@@ -65,9 +65,9 @@ type AddedHistory struct {
 
 func (a AddedHistory) describe(f *finding.Finding) {
 	if a.Failure != nil {
-		f.ID, f.Cause, f.Story = a.Failure.ID, a.Failure.Cause, a.Sentences
+		f.ID, f.Cause, f.Narrative = a.Failure.ID, a.Failure.Cause, a.Sentences
 	} else if len(a.Sentences) > 0 {
-		f.Story = slices.Concat(a.Sentences, f.Story)
+		f.Narrative = slices.Concat(a.Sentences, f.Narrative)
 	}
 }
 
@@ -96,7 +96,7 @@ func (d *Derivation) save(running *faults.Search, start *explore.Seed, added Add
 	described.Account.Search = d.command
 	described.DropTemporaryText(d.Dir)
 	err := d.session.Save(running, start, &described)
-	described.ID, described.Cause, described.Story = f.ID, f.Cause, f.Story
+	described.ID, described.Cause, described.Narrative = f.ID, f.Cause, f.Narrative
 	*f = described
 	return err
 }

@@ -66,7 +66,7 @@ func (p *Pipeline) fakesOfPack() (names []string) {
 // FakeLogs returns examples of the lines that the named fakes log.
 func FakeLogs(names []string) (lines []string) {
 	for _, pack := range packs.All() {
-		for _, fake := range pack.StandIns {
+		for _, fake := range pack.Fakes {
 			if slices.Contains(names, fake.Name) {
 				lines = append(lines, fake.Logs...)
 			}

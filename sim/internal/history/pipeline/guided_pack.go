@@ -72,10 +72,10 @@ func (gd *GuidedStrategy) runPackScenario(t *loop.T, of operator.ProfileScenario
 func (gd *GuidedStrategy) startOfPack(sc *campaign.PackScenario, r *run.Result) *directed.Injectable {
 	asWritten := func() (*campaign.PackScenario, error) { return sc, nil }
 	start := &directed.Injectable{
-		Action: sc.Name, Trigger: []string{strings.Join(strings.Fields(r.Story.Description), " ")}, Searchable: guidedPackScenario{gd, asWritten, !r.Red()},
+		Action: sc.Name, Trigger: []string{strings.Join(strings.Fields(r.Scenario.Description), " ")}, Searchable: guidedPackScenario{gd, asWritten, !r.Red()},
 		Limits: faults.Options{Windows: sc.Windows(), Longest: campaign.MaxDelay}, IsFallback: sc.Unsearched,
 	}
-	if !slices.ContainsFunc(r.Story.Expect, func(c check.Check) bool { return c.Name == oracle.RestartChangesNothing }) {
+	if !slices.ContainsFunc(r.Scenario.Expect, func(c check.Check) bool { return c.Name == oracle.RestartChangesNothing }) {
 		probed := sync.OnceValues(func() (*campaign.PackScenario, error) { return gd.Pack.WithRestart(sc) })
 		start.WithRestart = guidedPackScenario{gd, probed, !r.Red()}
 	}

@@ -60,7 +60,7 @@ func record(t *testing.T, events ...string) *run.Result {
 		{Name: "flapping-ends", Demand: &check.FlappingEnds{}},
 		{Name: "same-end", Demand: &check.Ends{}},
 	}}
-	rec := &recorder{t, &run.Result{Story: &run.Story{Scenario: scenario}, Trace: &engine.Trace{}}, map[engine.Ref]map[string]any{}, "Reconcile"}
+	rec := &recorder{t, &run.Result{Scenario: &run.LoadedScenario{Scenario: scenario}, Trace: &engine.Trace{}}, map[engine.Ref]map[string]any{}, "Reconcile"}
 	for event := range strings.SplitSeq(strings.Join(events, "|"), "|") {
 		rec.add(strings.SplitN(strings.TrimSpace(event), " ", 4))
 	}

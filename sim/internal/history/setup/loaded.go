@@ -39,7 +39,7 @@ type CaseSettings struct {
 // A Loaded holds all that a run depends on: the scenario with its sample and guesses, the CRDs, the installation and the
 // programs. It is immutable, so workers can run it while preparation goes on to the next guess.
 type Loaded struct {
-	Story *run.Story
+	Scenario *run.LoadedScenario
 	// References caches the reference runs of the oracles. It may be nil.
 	References *oracle.References
 
@@ -57,7 +57,7 @@ func (rn *CaseSettings) Load(selection scenariofiles.Selection, path string) (*L
 		return nil, err
 	}
 	text, err := os.ReadFile(path)
-	return &Loaded{Story: p.Cases[0].Scenario.WithText(text), runner: *rn, plan: p}, err
+	return &Loaded{Scenario: p.Cases[0].Scenario.WithText(text), runner: *rn, plan: p}, err
 }
 
 // Remember lets the Memory, if there is one, hold the scenario's runs. key identifies the files in the folder temp.
@@ -91,5 +91,5 @@ func (l *Loaded) Load(c loop.Case) func() loop.CaseResult {
 func (l *Loaded) variant() string { return l.plan.Cases[0].Variant }
 
 func (l *Loaded) simulate(o simulator.Options, c loop.Case) *run.Result {
-	return simulate.Case(l.runner.T, l.Story, l.variant(), o, c)
+	return simulate.Case(l.runner.T, l.Scenario, l.variant(), o, c)
 }

@@ -94,7 +94,7 @@ func (ld *Loader) read(sc *history.Scenario) (*Loaded, error) {
 	} else if err != nil {
 		return nil, invalidError{err}
 	}
-	text, err := l.Story.FileText()
+	text, err := l.Scenario.FileText()
 	l.References = ld.References()
 	l.Remember(ld.keyOf(text), ld.Scratch.Dir)
 	return l, err

@@ -74,7 +74,7 @@ func (m *Memory) recall(l *Loaded, o simulator.Options, c loop.Case) *run.Result
 	r := &run.Result{}
 	if data := m.Records.Get(key); data != nil && shard.Decode(data, r, l.temp) == nil {
 		m.recalled.Add(1)
-		r.Story = l.Story
+		r.Scenario = l.Scenario
 		return r
 	}
 	m.made.Add(1)
@@ -89,7 +89,7 @@ func (m *Memory) recall(l *Loaded, o simulator.Options, c loop.Case) *run.Result
 	r = l.simulate(o, c)
 	if m.Recorder != nil && r.Status == run.Judged && !lacksKind.Load() {
 		recorded := *r
-		recorded.Story = nil
+		recorded.Scenario = nil
 		if data, err := shard.Encode(&recorded, l.temp); err == nil { // otherwise the merge makes the run
 			m.Recorder.Put(key, data)
 		}

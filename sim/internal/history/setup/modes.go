@@ -212,7 +212,7 @@ func (ch *Chooser) guessMode(m *discover.Mode, samples []*discover.Sample) {
 	ch.Guesses.Add(Guess{
 		Kind: GuessedMode, Topic: render.Added, Text: "the mode " + m.String(), Why: "in which the operator runs other code for " + strings.Join(kinds, ", "),
 		Used: func(r *run.Result) bool {
-			return slices.ContainsFunc(r.Story.Controllers, func(c scenario.Controller) bool {
+			return slices.ContainsFunc(r.Scenario.Controllers, func(c scenario.Controller) bool {
 				return c.Mode != nil && (&discover.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).String() == m.String()
 			})
 		},

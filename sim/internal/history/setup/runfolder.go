@@ -151,7 +151,7 @@ func (s *RunFolder) adapt(text []byte) (_ []byte, err error) {
 
 // OpenProgram opens the source tree of the operator or of a companion, without building it.
 func (s *RunFolder) OpenProgram(name string) (*checkout.Subject, error) {
-	var scenarios []*run.Story // they name the handlers that are compiled in
+	var scenarios []*run.LoadedScenario // they name the handlers that are compiled in
 	selection := s.Selection()
 	for _, sc := range s.Subject.Creations() {
 		path, err := s.WriteScenario(sc)
@@ -184,7 +184,7 @@ func (s *RunFolder) Selection() scenariofiles.Selection {
 }
 
 // Load writes a scenario and loads it, without building anything.
-func (s *RunFolder) Load(sc *history.Scenario) (*run.Story, error) {
+func (s *RunFolder) Load(sc *history.Scenario) (*run.LoadedScenario, error) {
 	path, err := s.WriteScenario(sc)
 	if err != nil {
 		return nil, err
@@ -193,7 +193,7 @@ func (s *RunFolder) Load(sc *history.Scenario) (*run.Story, error) {
 }
 
 // LoadFile is Load for a scenario that has been written.
-func (s *RunFolder) LoadFile(path string) (*run.Story, error) {
+func (s *RunFolder) LoadFile(path string) (*run.LoadedScenario, error) {
 	selection := s.Selection()
 	loaded, err := selection.Load([]string{path})
 	if err != nil {

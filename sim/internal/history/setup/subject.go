@@ -187,7 +187,7 @@ func (s *OperatorUnderTest) HasProjectFiles() bool {
 }
 
 // RunsOperator reports whether a scenario runs the operator, and no tree but its companions.
-func (s *OperatorUnderTest) RunsOperator(sc *run.Story) bool {
+func (s *OperatorUnderTest) RunsOperator(sc *run.LoadedScenario) bool {
 	programs := s.Programs("")
 	return sc.Type() == run.TypeTree && (sc.Tree() == "" || sc.Tree() == s.TreeName()) && !slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool {
 		return c.Tree != "" && !slices.ContainsFunc(programs, func(p project.Program) bool { return p.Name == c.Tree })
@@ -196,7 +196,7 @@ func (s *OperatorUnderTest) RunsOperator(sc *run.Story) bool {
 
 // UseCurrentRoles replaces the copies of the roles and bindings in a saved finding with those that the
 // installation has today. Fixing a role then fixes the finding.
-func (s *OperatorUnderTest) UseCurrentRoles(saved *run.Story) {
+func (s *OperatorUnderTest) UseCurrentRoles(saved *run.LoadedScenario) {
 	if s.Operator.RBAC == nil || !saved.Given.RBAC.Enforced() {
 		return
 	}

@@ -20,12 +20,12 @@ import (
 const finalState = "final-state"
 
 // scenarioOf returns a scenario in which some processes from a source tree run for a minute.
-func scenarioOf(processes ...string) *run.Story {
+func scenarioOf(processes ...string) *run.LoadedScenario {
 	s := &scenario.Scenario{Metadata: scenario.Metadata{Name: "shop"}, Until: time.Minute, Expect: []check.Check{{Name: finalState, Demand: &check.Ends{}}}}
 	for _, name := range processes {
 		s.Controllers = append(s.Controllers, scenario.Controller{Name: name, Type: run.TypeTree})
 	}
-	return looptest.Story(s)
+	return looptest.Scenario(s)
 }
 
 // A creator is a scripted operator that creates and watches the children of a Shop. Its zero value is correct.
@@ -80,12 +80,12 @@ func (op creator) world() *looptest.ScriptedWorld { return &looptest.ScriptedWor
 
 // queryOf returns the search of a world as part of a task.
 func queryOf(t *loop.T, w *looptest.ScriptedWorld) *faults.Query {
-	simulate := func(s *run.Story, _ string, _ []run.RunnableController, _ run.Runner, c loop.Case) *run.Result {
+	simulate := func(s *run.LoadedScenario, _ string, _ []run.RunnableController, _ run.Runner, c loop.Case) *run.Result {
 		r := w.Load(c)().Result
-		r.Story = s
+		r.Scenario = s
 		return r
 	}
-	return &faults.Query{Task: t, Setting: faults.Setting{Story: scenarioOf(operator)}, Simulate: simulate}
+	return &faults.Query{Task: t, Setting: faults.Setting{Scenario: scenarioOf(operator)}, Simulate: simulate}
 }
 
 // A faultSearch is a series of searches for faults in one world.

@@ -38,7 +38,7 @@ func TestAFailureIsConfirmedInARunOfItsOwnUnlessNoTimeIsLeft(t *testing.T) {
 // examine studies a check that fails in a world, and returns the number of further runs too.
 func examine(t *testing.T, name string, isState bool, script func(*looptest.ScriptedRun)) (s loop.Study, runs int) {
 	t.Helper()
-	w := &looptest.ScriptedWorld{Story: scenarioOf(operator), Script: script}
+	w := &looptest.ScriptedWorld{Scenario: scenarioOf(operator), Script: script}
 	runs = looptest.Do(t, 1, func(task *loop.T) {
 		c := loop.Case{World: w, Confirm: true, Stacks: true}
 		s = triage.Examine(task, c, task.One(c).Result, name, isState)

@@ -39,7 +39,7 @@ func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.Scripted
 	t.Helper()
 	u := &upgrade.UpgradeTest{Control: succession(harmless), Known: func(string) bool { return false }}
 	u.Change.Load = func(at upgrade.Takeover) (loop.World, error) {
-		return &looptest.ScriptedWorld{Story: scenarioOf(upgrade.OldPrefix+operator, operator), Script: func(r *looptest.ScriptedRun) {
+		return &looptest.ScriptedWorld{Scenario: scenarioOf(upgrade.OldPrefix+operator, operator), Script: func(r *looptest.ScriptedRun) {
 			deploy(r, upgrade.OldPrefix+operator, "old")
 			r.WaitUntil(at.Last())
 			next(r)
@@ -47,7 +47,7 @@ func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.Scripted
 		}}, nil
 	}
 	u.Change.Fresh = func(upgrade.Takeover) []loop.Case {
-		w := &looptest.ScriptedWorld{Story: scenarioOf(operator), Script: fresh}
+		w := &looptest.ScriptedWorld{Scenario: scenarioOf(operator), Script: fresh}
 		return []loop.Case{{World: w, Seed: 1}, {World: w, Seed: 2}}
 	}
 	looptest.Do(t, 1, func(task *loop.T) {

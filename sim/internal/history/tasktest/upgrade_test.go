@@ -44,14 +44,14 @@ func succession(next release) upgrade.Succession {
 	}
 	return upgrade.Succession{
 		Load: func(at upgrade.Takeover) (loop.World, error) {
-			return &looptest.ScriptedWorld{Story: scenarioOf(upgrade.OldPrefix+operator, operator), Script: func(r *looptest.ScriptedRun) {
+			return &looptest.ScriptedWorld{Scenario: scenarioOf(upgrade.OldPrefix+operator, operator), Script: func(r *looptest.ScriptedRun) {
 				create(r, upgrade.OldPrefix+operator)
 				r.WaitUntil(at.Last())
 				next(r, at)
 			}}, nil
 		},
 		Fresh: func(upgrade.Takeover) []loop.Case {
-			w := &looptest.ScriptedWorld{Story: scenarioOf(operator), Script: func(r *looptest.ScriptedRun) { create(r, operator) }}
+			w := &looptest.ScriptedWorld{Scenario: scenarioOf(operator), Script: func(r *looptest.ScriptedRun) { create(r, operator) }}
 			return []loop.Case{{World: w, Seed: 1}, {World: w, Seed: 2}}
 		},
 	}

@@ -134,7 +134,7 @@ func (w *Folders) save(about *finding.Report, f *finding.Finding, draft finding.
 
 // Standalone returns the scenario of a run under a new name, with its seed and without fixtures.
 func Standalone(r *run.Result, name string) ([]byte, error) {
-	text, err := r.Story.FileText()
+	text, err := r.Scenario.FileText()
 	if err != nil {
 		return nil, err
 	}
@@ -142,14 +142,14 @@ func Standalone(r *run.Result, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	InlineFixtures(doc, r.Story)
+	InlineFixtures(doc, r.Scenario)
 	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", name, "")
 	yamledit.Set(doc.Root, "seed", r.Seed, "until")
 	return doc.Bytes()
 }
 
 // InlineFixtures writes the objects of a scenario's fixtures into its text.
-func InlineFixtures(doc *yamledit.Document, loaded *run.Story) {
+func InlineFixtures(doc *yamledit.Document, loaded *run.LoadedScenario) {
 	var objects []map[string]any
 	for _, o := range loaded.Given.Objects {
 		objects = append(objects, o.Content)

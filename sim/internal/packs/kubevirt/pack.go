@@ -20,7 +20,7 @@ func Pack() simulator.Pack {
 		Name:     "kubevirt",
 		Kinds:    facts.Kinds(),
 		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
-		StandIns: []fakekit.Definition{virtcontroller.StandIn, virthandler.StandIn},
+		Fakes:    []fakekit.Definition{virtcontroller.Fake, virthandler.Fake},
 		Protects: protects,
 		Refuses:  refuses,
 
@@ -31,5 +31,5 @@ func Pack() simulator.Pack {
 // hasRealController reports whether a scenario leaves virt-controller's work to a real program. That program counts the
 // token among the volumes of an attachment pod, and replaces a pod without one for ever.
 func hasRealController(fakes []string) bool {
-	return slices.Contains(fakes, virthandler.StandIn.Name) && !slices.Contains(fakes, virtcontroller.StandIn.Name)
+	return slices.Contains(fakes, virthandler.Fake.Name) && !slices.Contains(fakes, virtcontroller.Fake.Name)
 }

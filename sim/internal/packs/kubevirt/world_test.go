@@ -79,7 +79,7 @@ var kinds = append(facts.Kinds(), northbound.Resource())
 
 // startAll starts all fake components of a cluster with KubeVirt and OVN.
 func startAll(host fakekit.Host, settings map[string]string) (*cluster.Cluster, error) {
-	all := slices.Concat(cluster.StandIns(), kubevirt.Pack().StandIns, ovn.Pack().StandIns)
+	all := slices.Concat(cluster.Fakes(), kubevirt.Pack().Fakes, ovn.Pack().Fakes)
 	return cluster.New(host, all, cluster.Names(all), settings)
 }
 
@@ -127,13 +127,13 @@ func (w *world) phase() string {
 // kubeOVN is a scripted network controller that behaves correctly and retries on errors.
 type kubeOVN struct {
 	w *world
-	*fakekit.StandIn
+	*fakekit.Fake
 }
 
 func (w *world) startKubeOVN() {
-	k := &kubeOVN{w: w, StandIn: fakekit.New(w.Host(), "kube-ovn-controller")}
+	k := &kubeOVN{w: w, Fake: fakekit.New(w.Host(), "kube-ovn-controller")}
 	queue := k.NewQueue(fakekit.QueueOptions{Kind: facts.KindMigration}, k.handle)
-	_, err := fakekit.Watch(k.StandIn, facts.KindMigration, apiserver.WatchOptions{}, facts.ReadMigration, func(ev fakekit.Event[facts.Migration]) {
+	_, err := fakekit.Watch(k.Fake, facts.KindMigration, apiserver.WatchOptions{}, facts.ReadMigration, func(ev fakekit.Event[facts.Migration]) {
 		queue.Add(ev.Key)
 	})
 	if err != nil {

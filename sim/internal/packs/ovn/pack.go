@@ -34,11 +34,11 @@ var binding string
 // Pack returns the Kube-OVN pack. It requires the KubeVirt pack.
 func Pack() simulator.Pack {
 	return simulator.Pack{
-		Name:     "ovn",
-		Kinds:    northbound.Resources(),
-		Funcs:    map[string]string{northbound.Kind: "port"},
-		StandIns: []fakekit.Definition{northbound.StandIn, ovncni.StandIn},
-		Agents:   []string{ovncni.Name},
+		Name:   "ovn",
+		Kinds:  northbound.Resources(),
+		Funcs:  map[string]string{northbound.Kind: "port"},
+		Fakes:  []fakekit.Definition{northbound.Fake, ovncni.Fake},
+		Agents: []string{ovncni.Name},
 		Systems: []simulator.System{{
 			Name:   northbound.System,
 			IsRead: northbound.IsRead,

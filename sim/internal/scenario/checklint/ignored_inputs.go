@@ -47,12 +47,12 @@ func (in *input) positionOf(path string) (at scenario.Pos, isOwn bool) {
 
 // scenarioInputs returns the initial objects of a run, and its events that write a named kind.
 func scenarioInputs(r *run.Result) (all []input) {
-	for i := range r.Story.Given.Objects {
-		in := manifestInput(&r.Story.Given.Objects[i])
+	for i := range r.Scenario.Given.Objects {
+		in := manifestInput(&r.Scenario.Given.Objects[i])
 		in.IsInitial = true
 		all = append(all, in)
 	}
-	for i, e := range r.Story.Timeline {
+	for i, e := range r.Scenario.Timeline {
 		var in input
 		switch do := e.Do.(type) {
 		case *event.Apply:
@@ -99,7 +99,7 @@ func controllerInputs(r *run.Result) iter.Seq[*input] {
 	return func(yield func(*input) bool) {
 		for i := range r.Trace.Steps {
 			step := &r.Trace.Steps[i]
-			if !slices.ContainsFunc(r.Story.Controllers, func(c scenario.Controller) bool { return c.Name == step.Point.Process }) {
+			if !slices.ContainsFunc(r.Scenario.Controllers, func(c scenario.Controller) bool { return c.Name == step.Point.Process }) {
 				continue
 			}
 			for _, c := range step.Changes {

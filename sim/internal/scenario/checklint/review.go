@@ -63,8 +63,8 @@ func (a *Analysis) Review(r *run.Result, generated bool) (review Review) {
 		return review
 	}
 	untraced := r.UntracedChecks()
-	for i := range r.Story.Expect {
-		c := &r.Story.Expect[i]
+	for i := range r.Scenario.Expect {
+		c := &r.Scenario.Expect[i]
 		at := slices.IndexFunc(r.Checks, func(result check.Result) bool { return result.Name == c.Name })
 		if slices.Contains(untraced, c.Name) { // also in a generated scenario, which may be the regression test for this check
 			review.Add(c.Pos, fmt.Sprintf("check %q: %s", c.Name, r.Checks[at].Message))
@@ -96,7 +96,7 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result)
 		return "", false
 	}
 	run, source := a.recordingOf(r.Trace), c.Demand.Traits().Condition.Source
-	if r.Story.Grace > 0 && result.Vacuous && !c.Demand.Traits().End {
+	if r.Scenario.Grace > 0 && result.Vacuous && !c.Demand.Traits().End {
 		return "", false // with a grace period, the faults may keep a check from applying
 	}
 	if source == "" {

@@ -39,12 +39,12 @@ func (r *Review) AddInputs(inputs []AnswerInput, result *run.Result) {
 // reviewStubs adds the stubs of a run to its review. A stub that matches nothing often hides the bug: the request falls
 // through to a general route, and never gets the answer that the scenario is about.
 func reviewStubs(review *Review, r *run.Result, generated bool) {
-	use, given := r.StubUse(), &r.Story.Given
+	use, given := r.StubUse(), &r.Scenario.Given
 	add := func(at scenario.Pos, optional bool, what, pattern string) {
 		switch {
 		case slices.Contains(use.Used, at):
 			review.Add(at, "")
-		case optional || pattern == "*" || generated && at.File == r.Story.Pos.File:
+		case optional || pattern == "*" || generated && at.File == r.Scenario.Pos.File:
 		default:
 			hint := ""
 			if near := nearest.Word(pattern, use.Asked); near == pattern {

@@ -20,7 +20,7 @@
 // # Adding an oracle
 //
 // Declare an Oracle in a file that is named after the oracle. Add it to list.go, and add its
-// keyword to story/check/oracles.go. Generated histories then include the oracle.
+// keyword to scenario/check/oracles.go. Generated histories then include the oracle.
 //
 //   - suspects is the check.
 //   - Describe words a difference as a Breach, which gives the finding its title, its ID and its marked line.

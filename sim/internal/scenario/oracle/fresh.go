@@ -164,7 +164,7 @@ func waitsForVolume(immutable []state.Diff, end state.Snapshot) bool {
 
 // awaitsCollector reports whether an object is left only because the scenario has no garbage collector.
 func (j *judge) awaitsCollector(d state.Diff, end state.Snapshot) bool {
-	if d.FoundObject == nil || slices.Contains(j.Scenario.Given.StandIns, "garbage-collector") {
+	if d.FoundObject == nil || slices.Contains(j.Scenario.Given.Fakes, "garbage-collector") {
 		return false
 	}
 	objects := end.Sorted()

@@ -75,7 +75,7 @@ func digest(s *scenario.Scenario, second bool) [sha256.Size]byte {
 	if err := json.Unmarshal([]byte(jsonobj.Format([]any{around, s.Controllers, s.Given.Later})), &setting); err != nil {
 		setting = fmt.Sprint(s)
 	}
-	all := []any{second, s.Until, withoutPositions(setting), s.Given.CRDs, s.Given.StandIns, s.Given.Settings}
+	all := []any{second, s.Until, withoutPositions(setting), s.Given.CRDs, s.Given.Fakes, s.Given.Settings}
 	for _, o := range s.Given.Objects {
 		all = append(all, o.Content)
 	}

@@ -71,12 +71,12 @@ func TestStaleCacheExcusesARecreation(t *testing.T) {
 }
 
 func TestFurtherRunsAreLazyAndCached(t *testing.T) {
-	history := func(events ...string) *run.Story { return load(t, scenarioText("", "", onlyPath, events...)) }
+	history := func(events ...string) *run.LoadedScenario { return load(t, scenarioText("", "", onlyPath, events...)) }
 	removed := history(create("labels: {a: b}"), edit("labels: null"))
 	shared := oracle.NewReferences()
 	for _, step := range []struct {
 		what, quirks string
-		story        *run.Story
+		scenario     *run.LoadedScenario
 		o            sim.Options
 		runs         int
 	}{
@@ -89,7 +89,7 @@ func TestFurtherRunsAreLazyAndCached(t *testing.T) {
 	} {
 		runs := 0
 		step.o.Runner = counting(&runs)
-		if sim.Run(t, step.story, step.quirks, step.o); runs != step.runs {
+		if sim.Run(t, step.scenario, step.quirks, step.o); runs != step.runs {
 			t.Errorf("%s: got %d runs, want %d", step.what, runs, step.runs)
 		}
 	}

@@ -50,7 +50,7 @@ timeline:
 	return text
 }
 
-func parse(t *testing.T, text string) (*run.Story, error) {
+func parse(t *testing.T, text string) (*run.LoadedScenario, error) {
 	t.Helper()
 	s, err := simulator()
 	if err != nil {
@@ -67,7 +67,7 @@ func parse(t *testing.T, text string) (*run.Story, error) {
 	return all[0], nil
 }
 
-func load(t *testing.T, text string) *run.Story {
+func load(t *testing.T, text string) *run.LoadedScenario {
 	t.Helper()
 	s, err := parse(t, text)
 	if err != nil {
@@ -77,7 +77,7 @@ func load(t *testing.T, text string) *run.Story {
 }
 
 // runTwice fails the test unless both runs have the same hash and the same results.
-func runTwice(t *testing.T, s *run.Story, quirks string, o sim.Options) *run.Result {
+func runTwice(t *testing.T, s *run.LoadedScenario, quirks string, o sim.Options) *run.Result {
 	t.Helper()
 	first, second := sim.Run(t, s, quirks, o), sim.Run(t, s, quirks, o)
 	if r := run.Confirm(first, second); r.Status != run.Judged {

@@ -1,5 +1,5 @@
-// Package run holds what a run starts from and what it returns: a Simulator compiles a scenario into a Story, a
-// Runner executes the Story's controllers, and the Result holds the trace, the checks and each OracleFailure.
+// Package run holds what a run starts from and what it returns: a Simulator compiles a scenario into a LoadedScenario, a
+// Runner executes the LoadedScenario's controllers, and the Result holds the trace, the checks and each OracleFailure.
 //
 // Package simulator implements the Simulator and makes the runs. Code that only plans or judges runs imports this package
 // instead. For example, a test of package narrate builds a Result by hand, and so links no Kubernetes component.

@@ -20,6 +20,6 @@ type NeighbourSetup struct {
 }
 
 // HasRealNeighbour reports whether a scenario runs the program of a NeighbourSetup.
-func (s *Story) HasRealNeighbour() bool {
+func (s *LoadedScenario) HasRealNeighbour() bool {
 	return s.compiled != nil && s.compiled.HasRealNeighbour()
 }

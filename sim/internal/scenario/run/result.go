@@ -26,10 +26,10 @@ const (
 
 // A Result is the outcome of one run of a scenario with one variant.
 type Result struct {
-	Story   *Story
-	Variant string
-	Seed    uint64
-	Status  Status
+	Scenario *LoadedScenario
+	Variant  string
+	Seed     uint64
+	Status   Status
 	// Detail explains any Status other than Judged.
 	Detail string
 	Checks []check.Result
@@ -91,7 +91,7 @@ func (r *Result) Surprise() string {
 	if r.Status != Judged {
 		return string(r.Status)
 	}
-	expected, failed := r.Story.Expected(r.Variant), r.Failed()
+	expected, failed := r.Scenario.Expected(r.Variant), r.Failed()
 	if slices.Equal(expected, failed) {
 		return ""
 	}

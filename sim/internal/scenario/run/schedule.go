@@ -20,7 +20,7 @@ func ExactPoint(t *engine.Trace, point string) string {
 
 // ExactSchedule returns the schedule of a run's scenario, with the selected decisions in the place of patterns.
 func (r *Result) ExactSchedule() []scenario.Fault {
-	all := slices.Clone(r.Story.Schedule)
+	all := slices.Clone(r.Scenario.Schedule)
 	for i := range all {
 		if r.Trace != nil && !slices.Contains(r.Unapplied, all[i].Point) {
 			all[i].Point = ExactPoint(r.Trace, all[i].Point)

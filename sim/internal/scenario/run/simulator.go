@@ -17,11 +17,11 @@ func NewSimulator(l loader) *Simulator { return &Simulator{l} }
 type loader interface {
 	// Load reads and compiles scenarios. Each path is a file or a directory. With no paths, it loads
 	// the built-in scenarios. An error in any file fails the whole call.
-	Load(paths ...string) ([]*Story, error)
+	Load(paths ...string) ([]*LoadedScenario, error)
 	// Sources returns the files that Load would read for the given paths.
 	Sources(paths ...string) ([]scenario.Source, error)
 	// Compile validates a parsed scenario and prepares it to run.
-	Compile(s *scenario.Scenario) (*Story, error)
+	Compile(s *scenario.Scenario) (*LoadedScenario, error)
 	// With returns a simulator that also has the CRDs in the given files and directories, which it
 	// searches recursively. A CRD replaces a pack's definition of the same kind.
 	With(crds ...string) (*Simulator, error)

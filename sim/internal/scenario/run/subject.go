@@ -29,5 +29,5 @@ type Skeleton struct {
 	Seen     string // an expression that becomes true soon after the event
 }
 
-// TypeTree is the type of a controller that package tree builds from its own source tree.
+// TypeTree is the type of a controller that package checkout builds from its own source tree.
 const TypeTree = scenario.TypeTree

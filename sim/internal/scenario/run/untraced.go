@@ -12,7 +12,7 @@ func (r *Result) UntracedChecks() (names []string) {
 	if r.Trace == nil || len(r.Trace.MissingCapabilities) == 0 {
 		return nil
 	}
-	for _, c := range r.Story.Expect {
+	for _, c := range r.Scenario.Expect {
 		switch c.Demand.(type) {
 		case *check.Backoff, *check.RetriesBackOff:
 			if slices.ContainsFunc(r.Checks, func(result check.Result) bool { return result.Name == c.Name && result.Vacuous }) {

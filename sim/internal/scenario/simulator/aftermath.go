@@ -66,7 +66,7 @@ func (w *SimulatedCluster) proceed() bool {
 }
 
 func (w *SimulatedCluster) controllers() (names []string) {
-	for _, c := range w.Story.Controllers {
+	for _, c := range w.Scenario.Controllers {
 		names = append(names, c.Name)
 	}
 	return names
@@ -126,7 +126,7 @@ func (w *SimulatedCluster) finish(r *outcome) {
 		r.run = oracle.JudgedRun{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
 		return
 	}
-	e.result.Story, e.result.Variant, e.result.Seed = r.Story, r.Variant, r.Seed
+	e.result.Scenario, e.result.Variant, e.result.Seed = r.Scenario, r.Variant, r.Seed
 	*r.Result = *e.result
 	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev run.DoneEvent) bool { return ev.Step >= e.probe.First })
 	r.run = oracle.JudgedRun{Trace: r.Trace, Events: events, Probed: true}

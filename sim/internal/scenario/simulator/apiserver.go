@@ -44,12 +44,12 @@ func (o *Options) server(clock engine.Clock, w *SimulatedCluster) (API, State) {
 		return o.Server(clock)
 	}
 	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.stubs.Webhook, Exec: w.stubs.Exec, Log: w.stubs.Log,
-		ServiceAccounts: ChecksServiceAccounts(w.Story), TokenVolumes: w.compiled.mountsTokens(), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
+		ServiceAccounts: ChecksServiceAccounts(w.Scenario), TokenVolumes: w.compiled.mountsTokens(), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
 	return s, s
 }
 
 // ChecksServiceAccounts reports whether a scenario's API server rejects a pod whose ServiceAccount is missing.
-func ChecksServiceAccounts(s *run.Story) bool {
+func ChecksServiceAccounts(s *run.LoadedScenario) bool {
 	return s.Given.Settings["kube-apiserver.serviceAccounts"] == "true"
 }
 
@@ -77,7 +77,7 @@ func (o *Options) servesProtobuf(s *compiled) bool {
 // seen all of its steps, whose times may be off by up to jitter.
 func (w *SimulatedCluster) Conclude(jitter time.Duration) *run.Result {
 	w.monitor.Jitter(jitter)
-	r := &run.Result{Story: w.Story, Variant: w.Variant}
+	r := &run.Result{Scenario: w.Scenario, Variant: w.Variant}
 	w.result(r, &Options{})
 	return r
 }

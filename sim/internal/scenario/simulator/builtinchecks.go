@@ -19,10 +19,10 @@ func (w *SimulatedCluster) evaluate(find func(schema.GroupResource) string) []ch
 	if g, ok := w.grace(); ok {
 		w.monitor.Forgive(g)
 	}
-	results := append(w.monitor.Finish(w.Engine.Trace()), w.compiled.sim.vacuity.Mistakes(w.Story.Scenario, w.Engine.Trace())...)
+	results := append(w.monitor.Finish(w.Engine.Trace()), w.compiled.sim.lint.Mistakes(w.Scenario.Scenario, w.Engine.Trace())...)
 	add := func(name, message string) {
 		if message != "" {
-			results = append(results, check.Result{Name: name, Message: message, At: w.Engine.Trace().End, Pos: w.Story.Pos})
+			results = append(results, check.Result{Name: name, Message: message, At: w.Engine.Trace().End, Pos: w.Scenario.Pos})
 		}
 	}
 	timeline, informers := w.timeline.problems()
@@ -38,7 +38,7 @@ func (w *SimulatedCluster) evaluate(find func(schema.GroupResource) string) []ch
 		results = w.addRecovered(results)
 	}
 	results = w.addForbidden(results)
-	if w.Story.Grace > 0 {
+	if w.Scenario.Grace > 0 {
 		// The scenario is a saved finding, whose faults were found for one variant of the
 		// controller. Another variant may never make the requests that the faults target, and so
 		// never trigger the events.
@@ -59,14 +59,14 @@ func (w *SimulatedCluster) evaluate(find func(schema.GroupResource) string) []ch
 // at the first such fault in the file.
 func (w *SimulatedCluster) addUnapplied(results []check.Result) []check.Result {
 	left := slices.DeleteFunc(slices.Clone(w.Engine.Unapplied()), func(point string) bool {
-		return slices.ContainsFunc(w.Story.Schedule, func(f scenario.Fault) bool { return f.Point == point && f.Optional })
+		return slices.ContainsFunc(w.Scenario.Schedule, func(f scenario.Fault) bool { return f.Point == point && f.Optional })
 	})
-	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Story.Grace > 0 {
+	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Scenario.Grace > 0 {
 		return results
 	}
-	r := check.Result{Name: check.ScheduleApplies, Message: "these faults of the schedule had no effect:", At: w.Engine.Trace().End, Pos: w.Story.Pos}
-	if i := slices.IndexFunc(w.Story.Schedule, func(f scenario.Fault) bool { return f.Point == left[0] }); i >= 0 {
-		r.Pos = w.Story.Schedule[i].Pos
+	r := check.Result{Name: check.ScheduleApplies, Message: "these faults of the schedule had no effect:", At: w.Engine.Trace().End, Pos: w.Scenario.Pos}
+	if i := slices.IndexFunc(w.Scenario.Schedule, func(f scenario.Fault) bool { return f.Point == left[0] }); i >= 0 {
+		r.Pos = w.Scenario.Schedule[i].Pos
 	}
 	for _, point := range left {
 		r.Message += "\n" + point
@@ -93,7 +93,7 @@ func (w *SimulatedCluster) whyUnapplied(point string) string {
 		return notReached(point, w.Engine.Trace())
 	}
 	text := fmt.Sprintf("reached at %s, but the fault has no effect there", check.FormatTime(reached.At))
-	for _, f := range w.Story.Schedule {
+	for _, f := range w.Scenario.Schedule {
 		if run.ExactPoint(w.Engine.Trace(), f.Point) == reached.Point.String() && !slices.Contains(w.Engine.Unapplied(), f.Point) {
 			return fmt.Sprintf("%s: a decision takes one fault, and %q has selected the same decision", text, f.Point)
 		}

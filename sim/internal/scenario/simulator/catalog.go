@@ -41,15 +41,15 @@ func (s *simulator) newCatalog() scenario.Catalog {
 	}
 	slices.SortFunc(c.Kinds, func(a, b scenario.Kind) int { return cmp.Compare(a.Name, b.Name) })
 	for _, d := range s.fakes {
-		c.StandIns = append(c.StandIns, d.Name)
+		c.Fakes = append(c.Fakes, d.Name)
 		c.Processes[d.Name], c.Brings[d.Name] = d.Process, d.Brings
 		if d.Crashes() {
 			c.Killable = append(c.Killable, d.Process)
 		}
 	}
-	slices.Sort(c.StandIns)
-	c.Cluster.StandIns, c.Cluster.Objects = cluster.Working()
-	c.Cluster.StandIns = slices.Concat(c.Cluster.StandIns, installedAgents(s.packs))
+	slices.Sort(c.Fakes)
+	c.Cluster.Fakes, c.Cluster.Objects = cluster.Working()
+	c.Cluster.Fakes = slices.Concat(c.Cluster.Fakes, installedAgents(s.packs))
 	for _, setting := range s.Settings() {
 		c.Settings[setting.Key] = setting.Check
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
-// clientSettings are the settings of the controllers' client libraries (see story.StreamedLists).
+// clientSettings are the settings of the controllers' client libraries (see scenario.StreamedLists).
 var clientSettings = fakekit.Settings(struct {
 	StreamedLists bool `setting:"client-go.streamedLists" about:"whether informers of controllers from source trees use streamed lists (WatchList) if their client-go does by default, as it does since 0.35; otherwise they list and then watch"`
 }{})

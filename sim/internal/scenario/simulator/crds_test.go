@@ -112,8 +112,8 @@ func messageOf(r *run.Result, check string) string {
 }
 
 func TestCustomKindsInvalid(t *testing.T) {
-	story := strings.Replace(gadgetScenario, "given:\n", "given:\n  crds: [crds.yaml]\n", 1)
-	lost := testfiles.New(t, map[string]string{"gadget.yaml": story})
+	loaded := strings.Replace(gadgetScenario, "given:\n", "given:\n  crds: [crds.yaml]\n", 1)
+	lost := testfiles.New(t, map[string]string{"gadget.yaml": loaded})
 	if _, err := toySimulator(t).Load(filepath.Join(lost, "gadget.yaml")); err == nil || !strings.Contains(err.Error(), "relative to the scenario's folder") {
 		t.Errorf("no such file: want the error to say where it was searched, got %v", err)
 	}
@@ -123,7 +123,7 @@ func TestCustomKindsInvalid(t *testing.T) {
 		"none":           {"{apiVersion: v1, kind: ConfigMap}", "found none"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := testfiles.New(t, map[string]string{"gadget.yaml": story, "crds.yaml": tc.crds})
+			dir := testfiles.New(t, map[string]string{"gadget.yaml": loaded, "crds.yaml": tc.crds})
 			_, err := toySimulator(t).Load(filepath.Join(dir, "gadget.yaml"))
 			if err == nil || !strings.Contains(err.Error(), "gadget.yaml:5:9: crds: ") || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("want an error with %q at the scenario's line, got %v", tc.want, err)

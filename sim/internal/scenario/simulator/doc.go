@@ -17,7 +17,7 @@
 //   - queuemetrics switches off the metrics of client-go's work queues.
 //   - realtime makes runs in real time, on a real kube-apiserver.
 //   - stubs answers for the external systems, applications and webhooks that a scenario declares.
-//   - vacuity finds the checks of a scenario that cannot fail, and the inputs that the simulation ignores.
+//   - checklint finds the checks of a scenario that cannot fail, and the inputs that the simulation ignores.
 //
 // # Limits of one run
 //

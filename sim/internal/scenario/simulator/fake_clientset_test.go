@@ -52,7 +52,7 @@ verdicts:
   green: [none]
 `
 
-func labelledScenario(t *testing.T) *run.Story {
+func labelledScenario(t *testing.T) *run.LoadedScenario {
 	t.Helper()
 	files := fstest.MapFS{"labelled.yaml": {Data: []byte(labelled)}}
 	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []run.RunnableController{labeller(configClient)}})

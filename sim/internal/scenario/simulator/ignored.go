@@ -9,10 +9,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
-// IgnoredInputs returns the inputs of a run that its fakes and databases do not implement: see vacuity.Analysis.Ignored.
+// IgnoredInputs returns the inputs of a run that its fakes and databases do not implement: see checklint.Analysis.Ignored.
 func IgnoredInputs(r *run.Result, isAuthored bool) checklint.Ignored {
-	story := compiledOf(r.Story)
-	return story.sim.vacuity.Ignored(r, story.statements(r.StubUse().Systems), isAuthored)
+	loaded := compiledOf(r.Scenario)
+	return loaded.sim.lint.Ignored(r, loaded.statements(r.StubUse().Systems), isAuthored)
 }
 
 // statements returns what the components of a run implement. The systems that the controllers have called come first,

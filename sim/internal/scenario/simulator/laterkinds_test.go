@@ -45,7 +45,7 @@ spec:
   next: {patches: [{template: "color: blue"}]}
 `
 
-func loadLater(t *testing.T, edits ...string) ([]*run.Story, error) {
+func loadLater(t *testing.T, edits ...string) ([]*run.LoadedScenario, error) {
 	t.Helper()
 	dir := testfiles.New(t, map[string]string{"later.yaml": strings.NewReplacer(edits...).Replace(definedLater), "gadgets.yml": gadgets, "stage.yaml": paints})
 	return toySimulator(t).Load(filepath.Join(dir, "later.yaml"))

@@ -12,7 +12,7 @@ import (
 // leaks describes the goroutines that outlived their process, except those that the scenario
 // allows.
 func (w *SimulatedCluster) leaks(all []string) string {
-	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return protocol.Stays(leak, w.Story.Given.Leaks) })
+	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return protocol.Stays(leak, w.Scenario.Given.Leaks) })
 	if len(left) == 0 {
 		return ""
 	}

@@ -30,7 +30,7 @@ func (w *SimulatedCluster) steal(process string) error {
 		spec, _ := held.Content()["spec"].(map[string]any)
 		return fmt.Errorf("%s does not lead: %v holds %s", process, spec["holderIdentity"], ref)
 	}
-	heirs := w.Story.Replicas()[c.Lease]
+	heirs := w.Scenario.Replicas()[c.Lease]
 	heir := heirs[(slices.Index(heirs, process)+1)%len(heirs)]
 	if heir == process {
 		return fmt.Errorf("%s has no other replica", process)
@@ -44,9 +44,9 @@ func (w *SimulatedCluster) steal(process string) error {
 // electionOf returns the controller that runs as a process, and the current state of its leader
 // election. The election is nil if it has none.
 func (w *SimulatedCluster) electionOf(process string) (scenario.Controller, *state.Election) {
-	for _, c := range w.Story.Controllers {
+	for _, c := range w.Scenario.Controllers {
 		if c.Name == process && c.Lease != "" {
-			return c, state.ElectionAfter(w.Engine.Trace(), c.Lease, w.Story.Replicas()[c.Lease])
+			return c, state.ElectionAfter(w.Engine.Trace(), c.Lease, w.Scenario.Replicas()[c.Lease])
 		}
 	}
 	return scenario.Controller{}, nil

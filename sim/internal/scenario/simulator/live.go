@@ -34,12 +34,12 @@ type Live struct {
 }
 
 // NewLive builds the cluster of a scenario as it is at the given time.
-func NewLive(story *run.Story, at time.Duration, o Options) (*Live, error) {
+func NewLive(loaded *run.LoadedScenario, at time.Duration, o Options) (*Live, error) {
 	overrideGlobals()
 	// An interactive session may last for hours and repeat a request any number of times.
 	o.Limits = engine.Limits{Steps: math.MaxInt32, PerKey: math.MaxInt32, Notes: math.MaxInt32}
 	o.live = true
-	w, err := NewWorld(story, "", time.Now().Add(-at), o)
+	w, err := NewWorld(loaded, "", time.Now().Add(-at), o)
 	if err != nil {
 		return nil, err
 	}

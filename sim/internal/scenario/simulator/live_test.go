@@ -25,7 +25,7 @@ func TestLive(t *testing.T) {
 			t.Fatal(err)
 		}
 		scenario, err := bare.Compile(&scenario.Scenario{Given: scenario.Given{
-			Objects: []scenario.Object{{Content: node}}, StandIns: []string{"scheduler", "kubelet"},
+			Objects: []scenario.Object{{Content: node}}, Fakes: []string{"scheduler", "kubelet"},
 		}})
 		if err != nil {
 			t.Fatal(err)
@@ -59,8 +59,8 @@ func TestLiveControllers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		standIns, objects := cluster.Working()
-		given := scenario.Given{StandIns: standIns}
+		fakes, objects := cluster.Working()
+		given := scenario.Given{Fakes: fakes}
 		for _, o := range objects {
 			given.Objects = append(given.Objects, scenario.Object{Content: o})
 		}

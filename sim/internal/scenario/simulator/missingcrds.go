@@ -83,7 +83,7 @@ func (w *SimulatedCluster) missing(of schema.GroupVersionResource, find func(sch
 	if file == "" {
 		return fmt.Sprintf("%s\n  crds: [FILE] # with the CustomResourceDefinition %s", text, name)
 	}
-	return fmt.Sprintf("%s\n  crds: [%s]", text, run.SeenFrom(filepath.Dir(w.Story.Pos.File), file))
+	return fmt.Sprintf("%s\n  crds: [%s]", text, run.SeenFrom(filepath.Dir(w.Scenario.Pos.File), file))
 }
 
 // neverSynced describes the informers that listed or watched more than once and were rejected every

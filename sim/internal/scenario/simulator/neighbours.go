@@ -24,7 +24,7 @@ func (s *compiled) addNeighbours() error {
 		all = append(all, statusfakes.Neighbour{Kind: &s.sim.resources[i], Status: n.Status, Finalizer: n.RemovesFinalizer})
 	}
 	if len(all) > 0 {
-		s.fakes = append(slices.Clone(s.fakes), statusfakes.StandIn(all))
+		s.fakes = append(slices.Clone(s.fakes), statusfakes.Fake(all))
 		s.activeFakes = append(slices.Clone(s.activeFakes), statusfakes.Name)
 	}
 	return nil

@@ -38,7 +38,7 @@ func TestNeighboursOfAScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	load := func(kind string) ([]*run.Story, error) {
+	load := func(kind string) ([]*run.LoadedScenario, error) {
 		dir := testfiles.New(t, map[string]string{"neighbours.yaml": strings.Replace(withNeighbours, "KIND", kind, 1)})
 		return simulator.Load(filepath.Join(dir, "neighbours.yaml"))
 	}

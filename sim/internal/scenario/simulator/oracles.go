@@ -26,13 +26,13 @@ type referenceSetting struct {
 	crds    string
 	repeats int // Limits.PerKey
 	// These fields distinguish the searches that share searchReferences.
-	story   *run.Story
-	subject *run.RunnableController
-	remote  bool
+	scenario *run.LoadedScenario
+	subject  *run.RunnableController
+	remote   bool
 }
 
 // oracles returns the checks of oracles that apply to a run.
-func (o *Options) oracles(s *run.Story, variant string) []check.Check {
+func (o *Options) oracles(s *run.LoadedScenario, variant string) []check.Check {
 	var all []check.Check
 	for _, c := range s.Expect {
 		if _, is := c.Demand.(*check.Oracle); is && c.MadeFor(variant) && (o.Bound == 0 && o.Aftermath.Wait == 0 || c.Searchable()) {
@@ -49,13 +49,13 @@ func needsProbe(c check.Check) bool {
 // consult evaluates the oracles, which may take further runs, and puts their verdict into the result.
 func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 	o.Value, o.Grants = nil, false
-	s := compiledOf(r.Story)
+	s := compiledOf(r.Scenario)
 	c := &oracle.Hearing{
-		JudgedRun: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
+		JudgedRun: r.run, Scenario: r.Scenario.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
 		Unanswered: slices.ContainsFunc(r.Advice, func(a run.Advice) bool {
 			return slices.Contains([]run.AdviceKind{run.UnansweredHost, run.UnsupportedProtocol, run.UnansweredExec, run.UnansweredLog, run.BrokenApplication}, a.Kind)
 		}),
-		Faulted:  len(o.schedule(s, r.Variant))+len(r.Story.Informers) > 0,
+		Faulted:  len(o.schedule(s, r.Variant))+len(r.Scenario.Informers) > 0,
 		Rerunner: rerunner{t, r, o}, Definition: s.definitionOf, Builtin: builtin.Resources,
 	}
 	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(s), crds: fmt.Sprint(s.sim.crds), repeats: o.Limits.PerKey}
@@ -64,7 +64,7 @@ func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 		c.References = oracle.NewReferences()
 		if o.Bound > 0 {
 			c.References = searchReferences
-			setting.story = r.Story
+			setting.scenario = r.Scenario
 			setting.remote = o.Runner != nil
 		}
 	}
@@ -107,7 +107,7 @@ func (re rerunner) Again(how oracle.Repeat) oracle.JudgedRun {
 		again.end, again.Aftermath.Wait = 0, o.Aftermath.Wait-(r.Trace.End-how.End)
 	}
 	again.Aftermath.Wait += how.Wait
-	return r.further(runOnce(re.t, compiledOf(r.Story), r.Variant, again))
+	return r.further(runOnce(re.t, compiledOf(r.Scenario), r.Variant, again))
 }
 
 func (re rerunner) Fresh(folded *scenario.Scenario, second bool) oracle.JudgedRun {
@@ -120,8 +120,8 @@ func (re rerunner) Recorded(folded *scenario.Scenario) oracle.JudgedRun {
 
 func (re rerunner) fresh(folded *scenario.Scenario, second, exchanges bool) oracle.JudgedRun {
 	r, o := re.result, re.options
-	s := compiledOf(r.Story)
-	s.Story, s.spec, s.whens = run.NewStory(folded, s.Simulator(), s), &check.Spec{}, nil
+	s := compiledOf(r.Scenario)
+	s.LoadedScenario, s.spec, s.whens = run.NewLoadedScenario(folded, s.Simulator(), s), &check.Spec{}, nil
 	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(s), Limits: o.Limits, Server: o.Server, busy: o.busy}
 	fresh.Exchanges = exchanges
 	if second {

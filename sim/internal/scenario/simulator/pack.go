@@ -20,9 +20,9 @@ type Pack struct {
 	// Funcs overrides the name of a kind's CEL function, by the key of the kind. The default is the
 	// kind in lower case.
 	Funcs map[string]string
-	// StandIns are fakes of the product's components that are not under test.
-	StandIns []fakekit.Definition
-	// Agents names the StandIns that "fakes: cluster" includes where the real product is installed, which is where
+	// Fakes are fakes of the product's components that are not under test.
+	Fakes []fakekit.Definition
+	// Agents names the Fakes that "fakes: cluster" includes where the real product is installed, which is where
 	// CRDs define its internal kinds.
 	Agents  []string
 	Systems []System
@@ -96,7 +96,7 @@ func (p *Pack) names() []string {
 	for _, r := range p.Kinds {
 		all = append(all, "kind "+keyOf(r), "function "+p.funcOf(r)+" in expressions")
 	}
-	for _, d := range p.StandIns {
+	for _, d := range p.Fakes {
 		all = append(all, "fake "+d.Name, "process "+d.Process)
 		for _, s := range d.Settings {
 			all = append(all, "setting "+s.Key)

@@ -57,9 +57,9 @@ var painter = fakekit.Define(fakekit.Definition{Name: "painter", Process: "paint
 // paints.
 func toy() sim.Pack {
 	return sim.Pack{
-		Name:     "toy",
-		Kinds:    []apiserver.Resource{toyKind("Widget"), toyKind("Box")},
-		StandIns: []fakekit.Definition{painter},
+		Name:  "toy",
+		Kinds: []apiserver.Resource{toyKind("Widget"), toyKind("Box")},
+		Fakes: []fakekit.Definition{painter},
 		Controllers: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 			client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 			if err != nil {
@@ -124,7 +124,7 @@ func TestBadPacks(t *testing.T) {
 	}{
 		{"a pack twice", []sim.Pack{toy(), toy()}, "the packs toy and toy both define the name toy"},
 		{"one kind", []sim.Pack{toy(), kind}, "the packs toy and other both define the kind Box"},
-		{"a fake of the cluster", []sim.Pack{{Name: "other", StandIns: []fakekit.Definition{{Name: "kubelet"}}}}, "the packs kubernetes and other both define the fake kubelet"},
+		{"a fake of the cluster", []sim.Pack{{Name: "other", Fakes: []fakekit.Definition{{Name: "kubelet"}}}}, "the packs kubernetes and other both define the fake kubelet"},
 		{"no schema", []sim.Pack{bare}, "the kind Bag of the pack bare has neither a schema nor a Go type"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

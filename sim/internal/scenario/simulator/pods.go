@@ -19,11 +19,11 @@ func (s *compiled) addPods() error {
 	if len(given) == 0 {
 		return nil
 	}
-	if !slices.Contains(s.activeFakes, kubelet.StandIn.Name) {
+	if !slices.Contains(s.activeFakes, kubelet.Fake.Name) {
 		return fmt.Errorf("%s:%d:%d: pods: needs the fake kubelet: add kubelet to fakes, or set fakes: cluster", given[0].Pos.File, given[0].Pos.Line, given[0].Pos.Column)
 	}
 	s.fakes = slices.Clone(s.fakes)
-	s.fakes[slices.IndexFunc(s.fakes, func(d fakekit.Definition) bool { return d.Name == kubelet.StandIn.Name })] = kubelet.Of(behavioursOf(given))
+	s.fakes[slices.IndexFunc(s.fakes, func(d fakekit.Definition) bool { return d.Name == kubelet.Fake.Name })] = kubelet.Of(behavioursOf(given))
 	return nil
 }
 
@@ -55,9 +55,9 @@ func exitOf(f *scenario.Failure) *kubelet.Exit {
 
 // unusedPodRules describes the entries of given.pods that matched no pod or container.
 func (w *SimulatedCluster) unusedPodRules() (all []string) {
-	behaviours := behavioursOf(w.Story.Given.Pods)
-	for i, p := range w.Story.Given.Pods {
-		if p.Pos.File != w.Story.Pos.File {
+	behaviours := behavioursOf(w.Scenario.Given.Pods)
+	for i, p := range w.Scenario.Given.Pods {
+		if p.Pos.File != w.Scenario.Pos.File {
 			continue // the entry comes from vmreplay.yaml, and need not apply to every scenario
 		}
 		if whichPods(p) == "" {

@@ -14,7 +14,7 @@ import (
 )
 
 // runPods runs a pod scenario twice, and fails the test if the runs differ.
-func runPods(t *testing.T, standIns, pods string, events ...string) *run.Result {
+func runPods(t *testing.T, fakes, pods string, events ...string) *run.Result {
 	t.Helper()
 	text := fmt.Sprintf(`apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -23,7 +23,7 @@ given: {fakes: %s, pods: %s}
 timeline: [%s]
 until: 100s
 expect: [{name: few, never: 'pods().size() > 2'}]
-`, standIns, pods, strings.Join(events, ", "))
+`, fakes, pods, strings.Join(events, ", "))
 	file := filepath.Join(t.TempDir(), "pods.yaml")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

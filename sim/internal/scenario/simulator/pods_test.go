@@ -11,9 +11,9 @@ import (
 // restart.
 func TestPodLifecycles(t *testing.T) {
 	for _, c := range []struct {
-		name, standIns, pods string
-		events               []string
-		want                 string
+		name, fakes, pods string
+		events            []string
+		want              string
 	}{
 		{name: "default behaviour", pods: "[]", events: []string{
 			podAt("1s", "a", `containers: [{name: c, image: db}, {name: d, image: log}]`),
@@ -78,7 +78,7 @@ func TestPodLifecycles(t *testing.T) {
 37 Pending typo=ErrImagePull log=runs
 38 Pending typo=ImagePullBackOff log=runs
 52 Running Ready db=runs log=runs`},
-		{name: "a rolling update is stuck", standIns: "cluster", pods: "{image: typo, pull: never}", events: []string{
+		{name: "a rolling update is stuck", fakes: "cluster", pods: "{image: typo, pull: never}", events: []string{
 			`{at: 1s, apply: {apiVersion: apps/v1, kind: Deployment, metadata: {namespace: default, name: db}, spec: {selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}}, spec: {containers: [{name: c, image: db}]}}}}}`,
 			`{at: 10s, patch: {kind: Deployment, name: default/db, merge: {spec: {template: {spec: {containers: [{name: c, image: typo}]}}}}}}`,
 			`{at: 30s, patch: {kind: Deployment, name: default/db, merge: {spec: {template: {spec: {containers: [{name: c, image: new}]}}}}}}`,
@@ -183,7 +183,7 @@ func TestPodLifecycles(t *testing.T) {
 40 Failed db=137 log=0`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := runPods(t, cmp.Or(c.standIns, "[kubelet]"), c.pods, c.events...)
+			r := runPods(t, cmp.Or(c.fakes, "[kubelet]"), c.pods, c.events...)
 			if r.Red() {
 				t.Errorf("want a green run, found %v", r.Checks)
 			}

@@ -95,7 +95,7 @@ func (d deadlines) NextDeadline(now time.Duration) time.Duration {
 	for _, allowed := range usualAllowances {
 		consider(d.after(allowed))
 	}
-	for _, c := range w.Story.Expect {
+	for _, c := range w.Scenario.Expect {
 		if lasts := c.Demand.Traits().Lasts; lasts > 0 {
 			consider(d.after(lasts))
 		}
@@ -106,12 +106,12 @@ func (d deadlines) NextDeadline(now time.Duration) time.Duration {
 // CountsWrites returns the time from which a check counts the writes per minute, if one does.
 func (d deadlines) CountsWrites() (time.Duration, bool) {
 	allowed, e := usualAllowances[0], &d.world.ending
-	for _, c := range d.world.Story.Expect {
+	for _, c := range d.world.Scenario.Expect {
 		if loops, ok := c.Demand.(*check.LoopsEnd); ok {
 			allowed = loops.Within
 		}
 	}
-	isReference := len(d.world.Story.Expect) == 0
+	isReference := len(d.world.Scenario.Expect) == 0
 	return d.after(allowed), !isReference && !e.waited && e.result == nil
 }
 

@@ -50,7 +50,7 @@ func kubeControllers(schedule []engine.Fault) []string {
 }
 
 var kubeControllerNames = sync.OnceValue(func() (names []string) {
-	for _, d := range cluster.StandIns() {
+	for _, d := range cluster.Fakes() {
 		if d.Run != nil {
 			names = append(names, d.Process)
 		}

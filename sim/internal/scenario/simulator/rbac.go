@@ -73,14 +73,14 @@ func (s *compiled) rbacOptions() *apiserver.RBAC {
 // request.
 func (w *SimulatedCluster) rbacAdvice() (all []run.Advice) {
 	server, simulated := w.API.(*apiserver.Server)
-	if !simulated || !w.Story.Given.RBAC.Enforced() {
+	if !simulated || !w.Scenario.Given.RBAC.Enforced() {
 		return nil
 	}
 	if len(server.AuthorizedUsers()) == 0 {
 		return []run.Advice{{Kind: run.UnusedRBAC}}
 	}
 	for _, d := range w.denials() {
-		if d.Tolerated && !slices.Contains(w.Story.Given.RBAC.Tolerate, d.Permission) {
+		if d.Tolerated && !slices.Contains(w.Scenario.Given.RBAC.Tolerate, d.Permission) {
 			all = append(all, run.Advice{Kind: run.ToleratedDenial, Subject: d.Permission.String(), Names: []string{d.Process}})
 		}
 	}

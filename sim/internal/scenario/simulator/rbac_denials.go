@@ -20,7 +20,7 @@ const (
 
 // denials returns the denials of a run in order, one for each process and permission.
 func (w *SimulatedCluster) denials() (all []run.Denial) {
-	if !w.Story.Given.RBAC.Enforced() {
+	if !w.Scenario.Given.RBAC.Enforced() {
 		return nil
 	}
 	t := w.Engine.Trace()
@@ -30,7 +30,7 @@ func (w *SimulatedCluster) denials() (all []run.Denial) {
 			continue
 		}
 		d := run.DenialAt(s)
-		d.Tolerated = slices.Contains(w.Story.Given.RBAC.Tolerate, d.Permission) || d.Harmless && !isRetried(&d, t.Steps[i:]) && !isReported(&d, t.Notes)
+		d.Tolerated = slices.Contains(w.Scenario.Given.RBAC.Tolerate, d.Permission) || d.Harmless && !isRetried(&d, t.Steps[i:]) && !isReported(&d, t.Notes)
 		all = append(all, d)
 	}
 	return all
@@ -87,7 +87,7 @@ func (w *SimulatedCluster) addForbidden(results []check.Result) []check.Result {
 	for i := range denials {
 		messages = append(messages, denials[i].Text())
 	}
-	return append(results, check.Result{Name: check.NoForbidden, Message: strings.Join(messages, "\n"), After: denials[0].Point, At: denials[0].At, Pos: w.Story.Pos})
+	return append(results, check.Result{Name: check.NoForbidden, Message: strings.Join(messages, "\n"), After: denials[0].Point, At: denials[0].At, Pos: w.Scenario.Pos})
 }
 
 // addSourceLines replaces the no-forbidden check of r with that of an identical run which recorded

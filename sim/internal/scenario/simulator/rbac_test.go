@@ -54,7 +54,7 @@ func (c webClient) delete(namespace string) error {
 	return nil
 }
 
-func loadRBAC(t *testing.T, rbac string, program func(webClient) error) ([]*run.Story, error) {
+func loadRBAC(t *testing.T, rbac string, program func(webClient) error) ([]*run.LoadedScenario, error) {
 	t.Helper()
 	web := run.RunnableController{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		if err := program(webClient{kubernetes.NewForConfigOrDie(sim.RESTConfig(env)), ctx, logr.FromSlogHandler(env.LogHandler())}); err != nil {

@@ -35,5 +35,5 @@ func (w *SimulatedCluster) addRecovered(results []check.Result) []check.Result {
 	if len(all) > 1 {
 		text += fmt.Sprintf(", the first of %d in this run", len(all))
 	}
-	return append(results, check.Result{Name: check.NoPanic, Message: strings.Join(append(lines, text), "\n"), At: first.At, Pos: w.Story.Pos})
+	return append(results, check.Result{Name: check.NoPanic, Message: strings.Join(append(lines, text), "\n"), At: first.At, Pos: w.Scenario.Pos})
 }

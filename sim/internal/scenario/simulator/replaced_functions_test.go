@@ -174,12 +174,12 @@ func runJoining(t *testing.T, c checkout.Config, s *checkout.Subject, schedule .
 	if err != nil {
 		t.Fatal(err)
 	}
-	stories, err := simulator.Load(filepath.Join(c.Tree.Dir, "joining.yaml"))
+	loaded, err := simulator.Load(filepath.Join(c.Tree.Dir, "joining.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := sim.Options{Runner: s.Runner(checkout.None, stories[0].Controllers...), Schedule: schedule, Exchanges: true}
-	first, second := sim.Run(t, stories[0], checkout.None, o), sim.Run(t, stories[0], checkout.None, o)
+	o := sim.Options{Runner: s.Runner(checkout.None, loaded[0].Controllers...), Schedule: schedule, Exchanges: true}
+	first, second := sim.Run(t, loaded[0], checkout.None, o), sim.Run(t, loaded[0], checkout.None, o)
 	if first.Trace.Hash != second.Trace.Hash || first.Detail != second.Detail || len(first.Unapplied) > 0 {
 		t.Errorf("want two equal runs with all faults, got %q and %q, without %q", first.Detail, second.Detail, first.Unapplied)
 	}

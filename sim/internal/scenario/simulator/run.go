@@ -87,17 +87,17 @@ func (o *Options) inRealTime() bool { return o.busy != nil }
 
 // Run runs a scenario once with the given variant, and makes the further runs that its oracles need.
 // It uses t only to create synctest bubbles.
-func Run(t *testing.T, story *run.Story, variant string, o Options) *run.Result {
+func Run(t *testing.T, loaded *run.LoadedScenario, variant string, o Options) *run.Result {
 	overrideGlobals()
-	if story.Seed != nil {
-		o.Seed = *story.Seed
+	if loaded.Seed != nil {
+		o.Seed = *loaded.Seed
 	}
 	if o.Bound == 0 {
-		o.Bound = story.Grace
+		o.Bound = loaded.Grace
 	}
-	oracles := o.oracles(story, variant)
+	oracles := o.oracles(loaded, variant)
 	o.probe = slices.ContainsFunc(oracles, needsProbe)
-	r := runOnce(t, compiledOf(story), variant, o)
+	r := runOnce(t, compiledOf(loaded), variant, o)
 	if len(oracles) > 0 && len(r.Trace.Steps) > 0 {
 		r.consult(t, oracles, o)
 	}
@@ -110,8 +110,8 @@ func Run(t *testing.T, story *run.Story, variant string, o Options) *run.Result 
 
 // Judge is like Run, but repeats a failing run. If the two runs differ, the result's status is
 // Nondeterministic.
-func Judge(t *testing.T, story *run.Story, variant string, o Options) *run.Result {
-	first := Run(t, story, variant, o)
+func Judge(t *testing.T, loaded *run.LoadedScenario, variant string, o Options) *run.Result {
+	first := Run(t, loaded, variant, o)
 	if first.Status != run.Judged || !first.Red() {
 		return first
 	}
@@ -119,7 +119,7 @@ func Judge(t *testing.T, story *run.Story, variant string, o Options) *run.Resul
 		o.Runner = o.Second
 	}
 	o.Exchanges = o.Exchanges || slices.Contains(first.Failed(), check.NoForbidden)
-	second := Run(t, story, variant, o)
+	second := Run(t, loaded, variant, o)
 	r := run.Confirm(first, second)
 	if r.Status == run.Judged {
 		addSourceLines(r, second)
@@ -136,24 +136,24 @@ type outcome struct {
 	run oracle.JudgedRun
 }
 
-func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome {
-	r := &outcome{Result: &run.Result{Story: story.Story, Variant: variant, Seed: o.Seed}, run: oracle.JudgedRun{Trace: &engine.Trace{}, Broken: true}}
-	defer story.lockGlobalRand(o.schedule(story, variant))()
+func runOnce(t *testing.T, loaded *compiled, variant string, o Options) *outcome {
+	r := &outcome{Result: &run.Result{Scenario: loaded.LoadedScenario, Variant: variant, Seed: o.Seed}, run: oracle.JudgedRun{Trace: &engine.Trace{}, Broken: true}}
+	defer loaded.lockGlobalRand(o.schedule(loaded, variant))()
 	var w *SimulatedCluster
 	var broken error
 	report := o.runner()(func(start time.Time) protocol.Engine {
-		w, broken = NewWorld(story.Story, variant, start, o)
+		w, broken = NewWorld(loaded.LoadedScenario, variant, start, o)
 		if broken != nil {
 			return finishedEngine{}
 		}
 		return w.driver()
 	}, bubble.Options{
-		T: t, Programs: programs(story, variant, o), Stuck: o.Stuck, Seed: o.Seed, Chances: fault.Chances(o.schedule(story, variant)),
-		Callers: o.Exchanges, MayStay: story.Given.Leaks, StreamedLists: story.streamsLists(), KubeControllers: kubeControllers(o.schedule(story, variant)),
+		T: t, Programs: programs(loaded, variant, o), Stuck: o.Stuck, Seed: o.Seed, Chances: fault.Chances(o.schedule(loaded, variant)),
+		Callers: o.Exchanges, MayStay: loaded.Given.Leaks, StreamedLists: loaded.streamsLists(), KubeControllers: kubeControllers(o.schedule(loaded, variant)),
 	})
 	switch {
 	case broken != nil:
-		r.Checks = []check.Result{{Name: check.TimelineHappens, Message: broken.Error(), Pos: story.Pos}}
+		r.Checks = []check.Result{{Name: check.TimelineHappens, Message: broken.Error(), Pos: loaded.Pos}}
 		r.Trace = &engine.Trace{}
 	case report.Aborted:
 		r.Status, r.Detail, r.Trace = run.Aborted, report.Hung, &engine.Trace{}
@@ -199,7 +199,7 @@ func (w *SimulatedCluster) addReport(r *run.Result, report protocol.Report) {
 		if at < 0 {
 			at = len(r.Checks)
 		}
-		r.Checks = slices.Insert(r.Checks, at, check.Result{Name: check.NoLeak, Message: message, At: r.Trace.End, Pos: w.Story.Pos})
+		r.Checks = slices.Insert(r.Checks, at, check.Result{Name: check.NoLeak, Message: message, At: r.Trace.End, Pos: w.Scenario.Pos})
 	}
 }
 
@@ -212,8 +212,8 @@ func (o *Options) runner() run.Runner {
 
 // schedule returns all faults of a run. A fault.Chance, which reseeds one kind of randomness, works
 // only in a child process. Without a Runner it loses its effect, and is reported as unapplied.
-func (o *Options) schedule(story *compiled, variant string) []engine.Fault {
-	all := slices.Concat(story.schedule(variant), o.Schedule)
+func (o *Options) schedule(loaded *compiled, variant string) []engine.Fault {
+	all := slices.Concat(loaded.schedule(variant), o.Schedule)
 	for i, f := range all {
 		if _, chance := f.Effect.(fault.Chance); chance && o.Runner == nil {
 			all[i].Effect = nil
@@ -223,8 +223,8 @@ func (o *Options) schedule(story *compiled, variant string) []engine.Fault {
 }
 
 // latency returns the latencies of a run. The options override the scenario's settings.
-func (o *Options) latency(story *compiled) engine.Latency {
-	all, settings := o.Latency, story.settings()
+func (o *Options) latency(loaded *compiled) engine.Latency {
+	all, settings := o.Latency, loaded.settings()
 	request, _ := time.ParseDuration(settings[apiLatency]) // 0 if unset
 	deliver, _ := time.ParseDuration(settings[watchLatency])
 	all.Request, all.Deliver = cmp.Or(all.Request, request, latency.Request), cmp.Or(all.Deliver, deliver, latency.Watch)
@@ -233,12 +233,12 @@ func (o *Options) latency(story *compiled) engine.Latency {
 
 // extraTime returns how far a search run extends beyond the scenario's end: Options.Bound plus the
 // duration of its faults.
-func extraTime(story *compiled, variant string, o Options) time.Duration {
+func extraTime(loaded *compiled, variant string, o Options) time.Duration {
 	if o.Bound == 0 {
 		return 0
 	}
 	sum := o.Bound
-	for _, p := range o.schedule(story, variant) {
+	for _, p := range o.schedule(loaded, variant) {
 		sum += p.Lasts()
 	}
 	return sum
@@ -252,20 +252,20 @@ func (finishedEngine) Quiesced(time.Duration, []protocol.Arrival) protocol.Turn 
 }
 
 // Programs returns the program of each process of a scenario, by process name.
-func Programs(story *run.Story, variant string) map[string]agent.Program {
+func Programs(loaded *run.LoadedScenario, variant string) map[string]agent.Program {
 	overrideGlobals()
-	return programs(compiledOf(story), variant, Options{})
+	return programs(compiledOf(loaded), variant, Options{})
 }
 
 // programs returns the programs of the scenario's controllers and of the cluster components that
 // run real code.
-func programs(story *compiled, variant string, o Options) map[string]agent.Program {
+func programs(loaded *compiled, variant string, o Options) map[string]agent.Program {
 	subjects := o.Subjects
 	if subjects == nil {
-		subjects = story.sim.Subjects()
+		subjects = loaded.sim.Subjects()
 	}
 	out := map[string]agent.Program{}
-	for _, c := range story.Controllers {
+	for _, c := range loaded.Controllers {
 		for _, s := range subjects {
 			if s.Type == c.Type {
 				out[c.Name] = func(ctx context.Context, env *agent.Env) error { return s.Run(ctx, env, cmp.Or(c.Variant, variant)) }
@@ -275,8 +275,8 @@ func programs(story *compiled, variant string, o Options) map[string]agent.Progr
 			}
 		}
 	}
-	for _, d := range story.sim.fakes {
-		if d.Run != nil && slices.Contains(story.activeFakes, d.Name) {
+	for _, d := range loaded.sim.fakes {
+		if d.Run != nil && slices.Contains(loaded.activeFakes, d.Name) {
 			out[d.Process] = func(ctx context.Context, env *agent.Env) error { return d.Run(ctx, RESTConfig(env), o.Seed) }
 		}
 	}

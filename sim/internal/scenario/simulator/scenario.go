@@ -15,9 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
-// A compiled is a Story with the parts that only this package reads. It implements run.Compiled.
+// A compiled is a LoadedScenario with the parts that only this package reads. It implements run.Compiled.
 type compiled struct {
-	*run.Story
+	*run.LoadedScenario
 	sim   *simulator
 	spec  *check.Spec
 	whens map[int]*expr.Program // the conditions of timeline events, by index
@@ -32,16 +32,16 @@ type compiled struct {
 	paces           []pace // the watch delay of each real program that replaces a fake component
 }
 
-// compiledOf returns a copy of the parts of a Story. The copy refers to s, because a caller may have copied the Story
+// compiledOf returns a copy of the parts of a LoadedScenario. The copy refers to s, because a caller may have copied the LoadedScenario
 // that Compile returned in order to replace its Scenario.
-func compiledOf(s *run.Story) *compiled {
+func compiledOf(s *run.LoadedScenario) *compiled {
 	c := *s.Compiled().(*compiled)
-	c.Story = s
+	c.LoadedScenario = s
 	return &c
 }
 
 // Compile implements the method of run.Simulator.
-func (m *simulator) Compile(s *scenario.Scenario) (*run.Story, error) {
+func (m *simulator) Compile(s *scenario.Scenario) (*run.LoadedScenario, error) {
 	spec, err := check.Compile(s.Expect, s.Replicas(), m.catalog.Env)
 	if err != nil {
 		return nil, err
@@ -55,31 +55,31 @@ func (m *simulator) Compile(s *scenario.Scenario) (*run.Story, error) {
 	if err := m.checkGivenRows(s); err != nil {
 		return nil, err
 	}
-	story := &compiled{sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
-	story.Story = run.NewStory(s, m.public, story)
-	story.addReal()
-	story.addRealNeighbours()
-	if err := story.addStages(); err != nil {
+	loaded := &compiled{sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.Fakes}
+	loaded.LoadedScenario = run.NewLoadedScenario(s, m.public, loaded)
+	loaded.addReal()
+	loaded.addRealNeighbours()
+	if err := loaded.addStages(); err != nil {
 		return nil, err
 	}
-	if err := story.addNeighbours(); err != nil {
+	if err := loaded.addNeighbours(); err != nil {
 		return nil, err
 	}
-	if err := story.addPods(); err != nil {
+	if err := loaded.addPods(); err != nil {
 		return nil, err
 	}
-	if err := story.addRBAC(); err != nil {
+	if err := loaded.addRBAC(); err != nil {
 		return nil, err
 	}
 	for i, ev := range s.Timeline {
 		if ev.When == nil {
 			continue
 		}
-		if story.whens[i], err = m.catalog.Env.Compile(ev.When.Source); err != nil {
+		if loaded.whens[i], err = m.catalog.Env.Compile(ev.When.Source); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: %w", ev.When.Pos.File, ev.When.Pos.Line, ev.When.Pos.Column, err)
 		}
 	}
-	return story.Story, nil
+	return loaded.LoadedScenario, nil
 }
 
 // addStages loads the KWOK stages that the scenario names, and adds the fake that runs them.
@@ -96,7 +96,7 @@ func (s *compiled) addStages() error {
 		}
 		return err
 	}
-	s.fakes = append(slices.Clone(s.fakes), stages.StandIn(all))
+	s.fakes = append(slices.Clone(s.fakes), stages.Fake(all))
 	s.activeFakes = append(slices.Clone(s.activeFakes), stages.Name)
 	return nil
 }

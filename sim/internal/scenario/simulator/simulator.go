@@ -37,20 +37,20 @@ type simulator struct {
 	resources  []apiserver.Resource
 	fakes      []fakekit.Definition
 	systems    map[string]System
-	vacuity    *checklint.Analysis
+	lint       *checklint.Analysis
 }
 
 // kubernetesPack returns the pack with the built-in kinds and the standard cluster components.
 func kubernetesPack() Pack {
 	return Pack{
-		Name:     "kubernetes",
-		Kinds:    append(apiserver.Builtin(), stubs.RecordResource),
-		Funcs:    map[string]string{"Namespace": "ns"}, // CEL reserves "namespace"
-		StandIns: cluster.StandIns(),
+		Name:  "kubernetes",
+		Kinds: append(apiserver.Builtin(), stubs.RecordResource),
+		Funcs: map[string]string{"Namespace": "ns"}, // CEL reserves "namespace"
+		Fakes: cluster.Fakes(),
 	}
 }
 
-// apiSettings are the settings of the API server (see story.FrontEnds and apiLatency).
+// apiSettings are the settings of the API server (see scenario.FrontEnds and apiLatency).
 var apiSettings = fakekit.Settings(struct {
 	FrontEnds int           `setting:"kube-apiserver.replicas" about:"number of API server replicas; with two or more, one may serve stale data"`
 	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API server takes to answer a request; 1s models an overloaded server"`
@@ -90,7 +90,7 @@ func (s *simulator) build() (*simulator, error) {
 	s.public, s.systems = run.NewSimulator(s), map[string]System{}
 	for _, p := range s.packs {
 		s.resources = append(s.resources, p.Kinds...)
-		s.fakes = append(s.fakes, p.StandIns...)
+		s.fakes = append(s.fakes, p.Fakes...)
 		for _, system := range p.Systems {
 			s.systems[system.Name] = system
 		}
@@ -103,7 +103,7 @@ func (s *simulator) build() (*simulator, error) {
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
 		return nil, fmt.Errorf("declaring the kinds for CEL expressions: %w", err)
 	}
-	s.vacuity = checklint.New(s.catalog, s.resources, func(kind string) []engine.Change { return BootstrapObjects(s.resources, kind) })
+	s.lint = checklint.New(s.catalog, s.resources, func(kind string) []engine.Change { return BootstrapObjects(s.resources, kind) })
 	return s, nil
 }
 
@@ -143,7 +143,7 @@ func (s *simulator) Sources(paths ...string) ([]scenario.Source, error) {
 }
 
 // Load implements the method of run.Simulator.
-func (s *simulator) Load(paths ...string) ([]*run.Story, error) {
+func (s *simulator) Load(paths ...string) ([]*run.LoadedScenario, error) {
 	sources, err := s.Sources(paths...)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (s *simulator) Load(paths ...string) ([]*run.Story, error) {
 	if err != nil {
 		return nil, err
 	}
-	stories := make([]*run.Story, len(scenarios))
+	loaded := make([]*run.LoadedScenario, len(scenarios))
 	for i, scenario := range scenarios {
 		m, err := with(scenario.Given.CRDs)
 		if err == nil {
@@ -165,15 +165,15 @@ func (s *simulator) Load(paths ...string) ([]*run.Story, error) {
 			return nil, err
 		}
 		around := s.around
-		if !slices.Contains(scenario.Given.StandIns, kubelet.StandIn.Name) {
+		if !slices.Contains(scenario.Given.Fakes, kubelet.Fake.Name) {
 			around.Pods = nil // pod behaviour needs the fake kubelet
 		}
 		scenario.Given.Around = scenario.Given.Before(around)
-		if stories[i], err = m.Compile(scenario); err != nil {
+		if loaded[i], err = m.Compile(scenario); err != nil {
 			return nil, err
 		}
 	}
-	return stories, nil
+	return loaded, nil
 }
 
 // call executes a controller's call to a pack's external system. Its error becomes a step outcome, which is

@@ -32,7 +32,7 @@ func TestStagesOfAScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	load := func(stages string) ([]*run.Story, error) {
+	load := func(stages string) ([]*run.LoadedScenario, error) {
 		file := filepath.Join(t.TempDir(), "balanced.yaml")
 		if err := os.WriteFile(file, []byte(strings.Replace(balanced, "STAGES", stages, 1)), 0o600); err != nil {
 			t.Fatal(err)

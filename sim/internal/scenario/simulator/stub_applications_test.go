@@ -51,7 +51,7 @@ type call struct {
 }
 
 // runCalls runs podsScenario twice and checks the responses and the hashes. edit changes the loaded scenario.
-func runCalls(t *testing.T, given, events string, edit func(*run.Story), schedule []engine.Fault, calls []call) *run.Result {
+func runCalls(t *testing.T, given, events string, edit func(*run.LoadedScenario), schedule []engine.Fault, calls []call) *run.Result {
 	t.Helper()
 	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"pods.yaml": fmt.Sprintf(podsScenario, given, events)}), "pods.yaml"))
 	if err != nil {
@@ -208,7 +208,7 @@ func TestPeersHaveTheSameTopOwner(t *testing.T) {
 }
 
 // withHandlers gives every application a Go handler, as a project file would.
-func withHandlers(s *run.Story) {
+func withHandlers(s *run.LoadedScenario) {
 	for i := range s.Given.Applications {
 		s.Given.Applications[i].Handler = "registered.go"
 	}

@@ -46,8 +46,8 @@ func joinProblems(problems []problem) string {
 }
 
 func newTimeline(w *SimulatedCluster) *timeline {
-	s := &timeline{world: w, tried: make([]bool, len(w.Story.Timeline)), queued: map[engine.Ref][]int{}}
-	for _, c := range w.Story.Informers {
+	s := &timeline{world: w, tried: make([]bool, len(w.Scenario.Timeline)), queued: map[engine.Ref][]int{}}
+	for _, c := range w.Scenario.Informers {
 		s.delays = append(s.delays, informerDelay{InformerClock: c})
 	}
 	return s
@@ -59,7 +59,7 @@ func (s *timeline) start() {
 	for i := range s.delays {
 		s.delays[i].start(s.world.Engine)
 	}
-	for i, ev := range s.world.Story.Timeline {
+	for i, ev := range s.world.Scenario.Timeline {
 		switch {
 		case ev.At != nil:
 			s.schedule(i, *ev.At)
@@ -77,7 +77,7 @@ const userRetry = 5 * time.Second
 
 // schedule runs event i at the given time.
 func (s *timeline) schedule(i int, at time.Duration) {
-	ev := &s.world.Story.Timeline[i]
+	ev := &s.world.Scenario.Timeline[i]
 	s.planned = append(s.planned, at)
 	point := ev.Point()
 	object := engine.ParseKey(point.Kind, point.Object)
@@ -85,7 +85,7 @@ func (s *timeline) schedule(i int, at time.Duration) {
 		line := s.queued[object]
 		if len(line) > 0 && line[0] != i {
 			s.queued[object] = append(line, i)
-			return engine.Outcome{Text: "waits for " + describeEvent(&s.world.Story.Timeline[line[0]])}
+			return engine.Outcome{Text: "waits for " + describeEvent(&s.world.Scenario.Timeline[line[0]])}
 		}
 		again := s.tried[i]
 		out, err := s.world.perform(ev, again)
@@ -124,13 +124,13 @@ func (s *timeline) schedule(i int, at time.Duration) {
 
 // trigger notifies the checks, events and informer delays that wait for event i by its name.
 func (s *timeline) trigger(i int) {
-	name := s.world.Story.Timeline[i].Name
+	name := s.world.Scenario.Timeline[i].Name
 	if name == "" {
 		return
 	}
 	now := s.world.Engine.Elapsed()
 	s.world.monitor.Happened(name, now)
-	for j, ev := range s.world.Story.Timeline {
+	for j, ev := range s.world.Scenario.Timeline {
 		if ev.Once == name {
 			s.schedule(j, now+ev.After)
 		}
@@ -156,7 +156,7 @@ func (s *timeline) checkConditions(changes []engine.Change) {
 		if ok, err := p.Eval(s.world); err != nil || !ok {
 			return false
 		}
-		s.schedule(i, s.world.Engine.Elapsed()+s.world.Story.Timeline[i].After)
+		s.schedule(i, s.world.Engine.Elapsed()+s.world.Scenario.Timeline[i].After)
 		return true
 	})
 }
@@ -169,10 +169,10 @@ func (s *timeline) problems() (timeline []problem, informers []string) {
 	}
 	timeline = slices.Concat(s.failures, s.world.unnoticedOutages())
 	for _, text := range slices.Concat(s.world.unusedPodRules(), s.world.laterKindProblems()) {
-		timeline = append(timeline, problem{s.world.Story.Pos, text})
+		timeline = append(timeline, problem{s.world.Scenario.Pos, text})
 	}
-	for i := range s.world.Story.Timeline {
-		if ev := &s.world.Story.Timeline[i]; !s.tried[i] {
+	for i := range s.world.Scenario.Timeline {
+		if ev := &s.world.Scenario.Timeline[i]; !s.tried[i] {
 			timeline = append(timeline, problem{ev.Pos, s.neverHappened(i)})
 		}
 	}

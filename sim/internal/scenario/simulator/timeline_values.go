@@ -11,7 +11,7 @@ import (
 // neverHappened describes an event that the run has not reached. If its condition was never true, the values that the
 // condition reads follow. The first line is part of the IDs of findings, and must not change.
 func (s *timeline) neverHappened(i int) string {
-	text := describeEvent(&s.world.Story.Timeline[i]) + " never happened"
+	text := describeEvent(&s.world.Scenario.Timeline[i]) + " never happened"
 	if !slices.Contains(s.waiting, i) {
 		return text
 	}

@@ -24,7 +24,7 @@ func (u user) lastWritten(ref engine.Ref) map[string]any {
 	if manifest, ok := u.manifests[ref]; ok {
 		return manifest
 	}
-	for _, o := range slices.Backward(u.Story.Given.Objects) {
+	for _, o := range slices.Backward(u.Scenario.Given.Objects) {
 		if engine.ParseKey(o.Kind, o.Key()) == ref {
 			return o.Content
 		}

@@ -25,7 +25,7 @@ func (w *SimulatedCluster) modeOf(process string) agent.Mode {
 	if mode, changed := w.modes[process]; changed {
 		return mode
 	}
-	for _, c := range w.Story.Controllers {
+	for _, c := range w.Scenario.Controllers {
 		if c.Name == process && c.Mode != nil {
 			return agent.Mode(*c.Mode)
 		}

@@ -80,7 +80,7 @@ func (w *SimulatedCluster) noteCalls(arrivals []protocol.Arrival) {
 
 // unnoticedOutages returns the outages of systems that no process has called. Such an outage has tested nothing.
 func (w *SimulatedCluster) unnoticedOutages() (problems []problem) {
-	for _, e := range w.Story.Timeline {
+	for _, e := range w.Scenario.Timeline {
 		if outage, is := e.Do.(*event.SystemOutage); is && !w.called[outage.System] {
 			called := eitherSystem(slices.Collect(maps.Keys(w.called)), "there is none in this run")
 			text := fmt.Sprintf("line %d: the outage had no effect: expected a system that a controller calls (%s), found %s", e.Pos.Line, called, outage.System)

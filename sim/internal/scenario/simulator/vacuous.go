@@ -10,20 +10,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
-// Review says which checks and stubs a run has exercised: see vacuity.Analysis.Review.
+// Review says which checks and stubs a run has exercised: see checklint.Analysis.Review.
 func Review(r *run.Result, generated bool) checklint.Review {
-	return compiledOf(r.Story).sim.vacuity.Review(r, generated)
+	return compiledOf(r.Scenario).sim.lint.Review(r, generated)
 }
 
-// CheckExpressions returns the parts of the scenarios' expressions that the schemas rule out, as story.Errors. A scenario
+// CheckExpressions returns the parts of the scenarios' expressions that the schemas rule out, as scenario.Errors. A scenario
 // with such a part loads, because the schemas of another revision may allow it, but each of its runs fails.
-func CheckExpressions(scenarios ...*run.Story) error {
+func CheckExpressions(scenarios ...*run.LoadedScenario) error {
 	var problems scenario.Errors
 	for _, s := range scenarios {
 		if slices.ContainsFunc(s.Timeline, appliesCRD) { // only a run has the new schema
 			continue
 		}
-		for _, mistake := range compiledOf(s).sim.vacuity.Mistakes(s.Scenario, &engine.Trace{}) {
+		for _, mistake := range compiledOf(s).sim.lint.Mistakes(s.Scenario, &engine.Trace{}) {
 			problems = append(problems, &scenario.Error{Pos: mistake.Pos, Message: mistake.Message})
 		}
 	}

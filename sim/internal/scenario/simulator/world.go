@@ -22,12 +22,12 @@ import (
 // A SimulatedCluster is the simulated cluster of one run. The engine drives it, and it does not depend on the
 // synctest bubble.
 type SimulatedCluster struct {
-	Story   *run.Story
-	Variant string
-	API     API
-	Engine  *engine.Engine
+	Scenario *run.LoadedScenario
+	Variant  string
+	API      API
+	Engine   *engine.Engine
 
-	compiled      *compiled // the parts of Story
+	compiled      *compiled // the parts of LoadedScenario
 	state         State
 	cluster       *cluster.Cluster
 	stubs         *stubs.ScenarioStubs
@@ -62,42 +62,42 @@ func (w *SimulatedCluster) gate() engine.Gate {
 
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
-func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*SimulatedCluster, error) {
-	story := compiledOf(s)
-	w := &SimulatedCluster{Story: s, Variant: variant, compiled: story, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
-	w.ending.at = cmp.Or(o.end, story.Until+extraTime(story, variant, o))
+func NewWorld(s *run.LoadedScenario, variant string, start time.Time, o Options) (*SimulatedCluster, error) {
+	loaded := compiledOf(s)
+	w := &SimulatedCluster{Scenario: s, Variant: variant, compiled: loaded, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
+	w.ending.at = cmp.Or(o.end, loaded.Until+extraTime(loaded, variant, o))
 	w.stubs = stubs.New(&s.Given)
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
 		Seed: o.Seed, Start: start, End: w.ending.at, Server: w.API,
 		Call: w.call, Systems: w.stubs.ServeExternal, Local: w.local, Observe: w.observe,
-		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
+		Schedule: o.schedule(loaded, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
 		Callee: w.stubs.Callee, RestartCallee: w.stubs.RestartCallee, SystemsAt: w.stubs.SystemsAt, StartArgs: w.startArgs,
-		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
+		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(loaded), Limits: o.Limits,
 	})
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
-	LimitRequests(w.Engine, story.sim.fakes)
-	for _, p := range story.paces {
+	LimitRequests(w.Engine, loaded.sim.fakes)
+	for _, p := range loaded.paces {
 		w.Engine.Pace(p.process, p.latency)
 	}
 	w.stubs.Start(w.Engine, w.API, w.state)
-	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // the scenario's object replaces an installed one of the same name
+	for _, o := range slices.Concat(loaded.installed, loaded.Given.Objects) { // the scenario's object replaces an installed one of the same name
 		if _, err := w.API.Load(o.Content); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: the object cannot be loaded: %w", o.Pos.File, o.Pos.Line, o.Pos.Column, err)
 		}
 	}
 	var err error
 	host := fakekit.Host{Gate: w.gate(), API: w.API}
-	if w.cluster, err = cluster.New(host, story.fakes, story.activeFakes, story.settings()); err != nil {
-		return nil, fmt.Errorf("%s: %w", story.Metadata.Name, err)
+	if w.cluster, err = cluster.New(host, loaded.fakes, loaded.activeFakes, loaded.settings()); err != nil {
+		return nil, fmt.Errorf("%s: %w", loaded.Metadata.Name, err)
 	}
 	w.stubs.SetNodes(w.cluster)
-	w.monitor = story.spec.Monitor(variant, w)
+	w.monitor = loaded.spec.Monitor(variant, w)
 	w.timeline = newTimeline(w)
-	w.called = newCalledSystems(story.Timeline)
-	for _, c := range story.Controllers {
+	w.called = newCalledSystems(loaded.Timeline)
+	for _, c := range loaded.Controllers {
 		w.startAfter(c.Name, 0)
 	}
 	w.monitor.Start()
@@ -179,7 +179,7 @@ func (w *SimulatedCluster) kill(process string, restart time.Duration) error {
 }
 
 func (w *SimulatedCluster) isController(process string) bool {
-	return slices.ContainsFunc(w.Story.Controllers, func(c scenario.Controller) bool { return c.Name == process })
+	return slices.ContainsFunc(w.Scenario.Controllers, func(c scenario.Controller) bool { return c.Name == process })
 }
 
 // healed returns the time at which the last timeline event or fault ended.

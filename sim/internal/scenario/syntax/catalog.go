@@ -13,7 +13,7 @@ type Catalog struct {
 	Controllers map[string][]string // maps each controller type to its variants
 	Kinds       []expr.Kind
 	Env         *expr.Env // compiles expressions over Kinds
-	StandIns    []string
+	Fakes       []string
 	// Cluster is what the shorthand "cluster" expands to in a scenario's list of simulated
 	// components (given.fakes).
 	Cluster Cluster
@@ -49,7 +49,7 @@ type Later struct {
 
 // A Cluster lists the simulated components and default objects of a working cluster.
 type Cluster struct {
-	StandIns []string
+	Fakes []string
 	// Objects are default objects. A scenario that has objects of the same kind replaces them.
 	Objects []map[string]any
 }

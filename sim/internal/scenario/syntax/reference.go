@@ -120,7 +120,7 @@ func (r *Reader) Node(name, about string, to *string) Field {
 
 // Process returns a field for the process name of a controller or simulated cluster component.
 func (r *Reader) Process(name, about string, to *string) Field {
-	f := r.Name(name, about, to, func(n Name) { r.Refer(n, "process", &r.Controllers, &r.StandIns) })
+	f := r.Name(name, about, to, func(n Name) { r.Refer(n, "process", &r.Controllers, &r.Fakes) })
 	f.Type = "a process"
 	return f
 }
@@ -136,20 +136,20 @@ func (r *Reader) Mortal(name, about string, to *string) Field {
 func (r *Reader) canCrash(what string, process Name) {
 	name := process.Text
 	switch {
-	case r.StandIns.Has(name) && slices.Contains(r.Catalog.Killable, name):
-	case r.StandIns.Has(name):
+	case r.Fakes.Has(name) && slices.Contains(r.Catalog.Killable, name):
+	case r.Fakes.Has(name):
 		r.Errorf(process.Pos, "%s: %s holds the state of the nodes and cannot crash: expected one of %s", what, name, strings.Join(r.crashable(), ", "))
-	case r.StandIns.Has(r.Catalog.Processes[name]):
+	case r.Fakes.Has(r.Catalog.Processes[name]):
 		r.Errorf(process.Pos, "%s: expected the process %q of the fake %s", what, r.Catalog.Processes[name], name)
 	default:
-		r.Refer(process, "process", &r.Controllers, &r.StandIns)
+		r.Refer(process, "process", &r.Controllers, &r.Fakes)
 	}
 }
 
 // crashable returns the processes of the scenario that can crash.
 func (r *Reader) crashable() []string {
 	all := slices.Clone(r.Controllers.All())
-	for _, process := range r.StandIns.All() {
+	for _, process := range r.Fakes.All() {
 		if slices.Contains(r.Catalog.Killable, process) {
 			all = append(all, process)
 		}

@@ -20,7 +20,7 @@ type Scope struct {
 	FrontEnds int           // the number of kube-apiserver replicas
 	Variants  []string      // the variants of the controllers; nil if unknown
 
-	Controllers, StandIns, Events, Checks, Nodes, Leases Names
+	Controllers, Fakes, Events, Checks, Nodes, Leases Names
 
 	// Old translates the names of an earlier release that the files use.
 	Old migrate.Translator
@@ -36,7 +36,7 @@ type Scope struct {
 func NewScope(cat Catalog) *Scope {
 	return &Scope{
 		Catalog: cat, Old: migrate.Translator{Renames: cat.Renames}, compiled: map[string]error{},
-		Controllers: Names{Sort: "process"}, StandIns: Names{Sort: "fake"},
+		Controllers: Names{Sort: "process"}, Fakes: Names{Sort: "fake"},
 		Events: Names{Sort: "event"}, Checks: Names{Sort: "check"},
 		Nodes: Names{Sort: "node"}, Leases: Names{Sort: "lease"},
 	}

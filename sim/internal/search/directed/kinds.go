@@ -35,8 +35,8 @@ func (c kindCensus) addKinds(kinds []expr.Kind) {
 
 // addStart records the first run of a scenario. Later runs know the same kinds.
 func (c kindCensus) addStart(r *run.Result) {
-	if r.Story != nil {
-		c.addKinds(r.Story.Simulator().Catalog().Kinds)
+	if r.Scenario != nil {
+		c.addKinds(r.Scenario.Simulator().Catalog().Kinds)
 	}
 	c.addRun(r)
 }

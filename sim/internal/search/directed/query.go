@@ -87,7 +87,7 @@ func (r *LogQuery) Amendment() (a yamledit.Amendment) {
 }
 
 // CheckSymptom fails if the symptom is not a valid condition on the kinds of a scenario.
-func (r *LogQuery) CheckSymptom(scenario *run.Story) error {
+func (r *LogQuery) CheckSymptom(scenario *run.LoadedScenario) error {
 	if r.Symptom == "" {
 		return nil
 	}

@@ -70,6 +70,6 @@ func TestLateCacheIsNarrowed(t *testing.T) {
 	}
 	f := r.Findings[0]
 	if f.First > r.Schedules.Together || len(f.Schedule) != 1 || !strings.Contains(f.Schedule[0].Point, "deliver") {
-		t.Errorf("of %d late caches, number %d was found with %v", r.Schedules.Together, f.First, f.Story)
+		t.Errorf("of %d late caches, number %d was found with %v", r.Schedules.Together, f.First, f.Narrative)
 	}
 }

@@ -227,7 +227,7 @@ func TestLateCreateIsFound(t *testing.T) {
 		var found []fault.Schedule
 		for _, f := range r.Findings {
 			found = append(found, f.Schedule)
-			t.Log(f.Title(), f.Story, f.Why)
+			t.Log(f.Title(), f.Narrative, f.Why)
 		}
 		if diff := cmp.Diff(want, found); diff != "" {
 			t.Errorf("variant %s (-want +got):\n%s", variant, diff)

@@ -27,7 +27,7 @@ func TestDifferences(t *testing.T) {
 	}
 	var causes []string
 	for _, f := range r.Findings {
-		causes = append(causes, f.Cause.Difference.String()+"\n"+cause.Describe(f.Cause)+"\n"+strings.Join(f.Why, "\n")+"\n"+strings.Join(f.Story, "; "))
+		causes = append(causes, f.Cause.Difference.String()+"\n"+cause.Describe(f.Cause)+"\n"+strings.Join(f.Why, "\n")+"\n"+strings.Join(f.Narrative, "; "))
 	}
 	slices.Sort(causes)
 	want := []string{
@@ -87,11 +87,11 @@ func TestOneRaceFourChecks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		story, _, _ := strings.Cut(string(text), "expect:")
-		story = regexp.MustCompile(`(?m)^  name: .*`).ReplaceAllString(story, "  name: story")
+		loaded, _, _ := strings.Cut(string(text), "expect:")
+		loaded = regexp.MustCompile(`(?m)^  name: .*`).ReplaceAllString(loaded, "  name: story")
 		causes := map[string]cause.Cause{}
 		for i, check := range c.checks {
-			p := playerFor(t, scenarioFile(t, fmt.Sprintf("%sexpect: [{name: check-%d, %s}]\nverdicts: {green: [none, all]}\n", story, i, check)), c.variant, c.subject)
+			p := playerFor(t, scenarioFile(t, fmt.Sprintf("%sexpect: [{name: check-%d, %s}]\nverdicts: {green: [none, all]}\n", loaded, i, check)), c.variant, c.subject)
 			o := p.PlayOne(fault.Schedule{{Point: c.late, Delay: time.Second}})
 			if !o.Red || p.reference.outcome.Red {
 				t.Errorf("%s: want it to fail by the race, and only then: %s", check, p.reference.outcome.message)

@@ -52,8 +52,8 @@ func (s *Search) render(f *finding.Finding, source scenario.Source, path string,
 	if err != nil {
 		return nil, err
 	}
-	expanded := s.player.Story.Expanded
-	keepOperator = keepOperator && !s.player.Story.HasRealNeighbour() // only the expanded text names the neighbour
+	expanded := s.player.Scenario.Expanded
+	keepOperator = keepOperator && !s.player.Scenario.HasRealNeighbour() // only the expanded text names the neighbour
 	if expanded != nil && !keepOperator {
 		text = expanded
 	}
@@ -64,9 +64,9 @@ func (s *Search) render(f *finding.Finding, source scenario.Source, path string,
 	root := doc.Root
 	doc.Node.HeadComment, root.HeadComment = "", ""
 	reduced := originOf(f).reduced
-	events, crds := reduced.events, s.player.Story.Simulator().NamedCRDs()
+	events, crds := reduced.events, s.player.Scenario.Simulator().NamedCRDs()
 	if expanded != nil && keepOperator {
-		events, crds = dropOperatorEvents(root, s.player.Story.Scenario, events), slices.DeleteFunc(crds, isInCache)
+		events, crds = dropOperatorEvents(root, s.player.Scenario.Scenario, events), slices.DeleteFunc(crds, isInCache)
 	}
 	for name, dropped := range map[string][]int{
 		"timeline": events, "informerDelays": reduced.clocks,
@@ -80,10 +80,10 @@ func (s *Search) render(f *finding.Finding, source scenario.Source, path string,
 	metadata := yamledit.Field(root, "metadata")
 	yamledit.Set(metadata, "name", s.report.SavedName(f), "")
 	yamledit.Delete(metadata, "control")
-	if !sameEverywhere(s.player.Story.Given.Fixtures, source.Fixtures, s.o.Fixtures) {
-		inline(yamledit.Field(root, "given"), s.player.Story.Given.Objects)
+	if !sameEverywhere(s.player.Scenario.Given.Fixtures, source.Fixtures, s.o.Fixtures) {
+		inline(yamledit.Field(root, "given"), s.player.Scenario.Given.Objects)
 	}
-	setFilePaths(root, s.player.Story.Scenario, filepath.Dir(path), crds)
+	setFilePaths(root, s.player.Scenario.Scenario, filepath.Dir(path), crds)
 	yamledit.Append(root, "schedule", f.Schedule, "until")
 	yamledit.Set(root, "seed", s.report.Seed, "until")
 	yamledit.Set(root, "grace", s.report.Bound, "until")
@@ -175,8 +175,8 @@ type savedVerdicts struct {
 // unsearched returns the indexes of the checks that a search skips.
 func (p *Player) unsearched() []int {
 	var out []int
-	for i := range p.Story.Expect {
-		if !p.Story.Expect[i].Searchable() {
+	for i := range p.Scenario.Expect {
+		if !p.Scenario.Expect[i].Searchable() {
 			out = append(out, i)
 		}
 	}
@@ -196,10 +196,10 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 		if err != nil {
 			return nil, err
 		}
-		judge := func(sc *run.Story) *run.Result {
+		judge := func(sc *run.LoadedScenario) *run.Result {
 			return s.player.simulate(sc, variant, s.player.Subjects, runner, loop.Case{Seed: s.player.Seed, Confirm: true})
 		}
-		r := similar.Search(judge(savedStory(s, f)), nil, judge).Run
+		r := similar.Search(judge(savedScenario(s, f)), nil, judge).Run
 		failed := slices.DeleteFunc(r.Failed(), cause.IsAboutScenario)
 		switch {
 		case r.Status != run.Judged:
@@ -213,9 +213,9 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 	return v, nil
 }
 
-// savedStory returns the scenario of a finding with the name, the faults and the grace period that its file will have.
-func savedStory(s *Search, f *finding.Finding) *run.Story {
-	reduced := originOf(f).reduced.story
+// savedScenario returns the scenario of a finding with the name, the faults and the grace period that its file will have.
+func savedScenario(s *Search, f *finding.Finding) *run.LoadedScenario {
+	reduced := originOf(f).reduced.scenario
 	schedule := slices.Clone(reduced.Schedule)
 	for _, injected := range f.Schedule {
 		schedule = append(schedule, scenario.Fault{Fault: injected})
@@ -230,11 +230,11 @@ func (p *Player) variants() []string {
 		return p.Tree.Sets
 	}
 	for _, s := range p.Subjects {
-		if s.Type == p.Story.Type() {
+		if s.Type == p.Scenario.Type() {
 			return s.Variants
 		}
 	}
-	return p.Story.Variants()
+	return p.Scenario.Variants()
 }
 
 // sameEverywhere reports whether the named fixtures, and those that they include, have the same
@@ -278,7 +278,7 @@ func inline(given *yaml.Node, initial []scenario.Object) {
 // Verify loads and runs f.File, and fails unless the run is identical to the search's. If runs are abandoned, Verify
 // only loads the file.
 func (s *Search) Verify(f *finding.Finding) error {
-	written, err := s.player.Story.Simulator().Load(f.File)
+	written, err := s.player.Scenario.Simulator().Load(f.File)
 	if err != nil {
 		return fmt.Errorf("the saved scenario does not load: %w", err)
 	}

@@ -46,8 +46,8 @@ func (s *Search) finishReport() {
 // checks returns the scenario's checks that a search evaluates.
 func (p *Player) checks() iter.Seq[*check.Check] {
 	return func(yield func(*check.Check) bool) {
-		for i := range p.Story.Expect {
-			c := &p.Story.Expect[i]
+		for i := range p.Scenario.Expect {
+			c := &p.Scenario.Expect[i]
 			if c.MadeFor(p.Variant) && c.Searchable() && !yield(c) {
 				return
 			}
@@ -81,7 +81,7 @@ func Rerun(f *finding.Finding) func(loop.Case) *run.Result {
 // finding has the evidence so far, because the user is waiting.
 func (s *Search) addFinding(f *failure) {
 	e := &finding.Evidence{Searched: &finding.Searched{Cause: f.cause, First: f.first}}
-	from := origin{causeID: f.cause.ID(), reduced: reduction{story: s.player.Story, player: s.player}, hash: f.hash}
+	from := origin{causeID: f.cause.ID(), reduced: reduction{scenario: s.player.Scenario, player: s.player}, hash: f.hash}
 	switch again := s.repeat(f.schedule); {
 	case again == nil:
 		e.Message, e.Omitted = f.message, finding.Confirmation
@@ -95,7 +95,7 @@ func (s *Search) addFinding(f *failure) {
 			e.Omitted = finding.Shrinking
 		}
 	}
-	e.Searched.Schedule, e.Searched.Dropped, e.Searched.Until = f.schedule, from.reduced.dropped, from.reduced.story.Until
+	e.Searched.Schedule, e.Searched.Dropped, e.Searched.Until = f.schedule, from.reduced.dropped, from.reduced.scenario.Until
 	repeats := e.Run != nil && s.examine(e, from.reduced.player)
 	found := finding.New(e)
 	found.Attach(from)
@@ -131,7 +131,7 @@ func (s *Search) shrink(f *failure, failed *run.Result) (reduction, *run.Result)
 		failed, f.schedule = r, slices.Clone(t)
 		return true
 	})
-	r := reduction{story: s.player.Story, player: s.player}
+	r := reduction{scenario: s.player.Scenario, player: s.player}
 	if !s.stopped() {
 		r = s.player.reduce(small, f.cause)
 	}
@@ -212,7 +212,7 @@ func (p *Player) diagnose(blamed *cause.Analyzer, failing *run.Result, s fault.S
 
 // healing finds out how long the failure of a check under a schedule lasts.
 func (p *Player) healing(s fault.Schedule, name string) consequence.Healing {
-	if !consequence.HealingApplies(p.Story, name) {
+	if !consequence.HealingApplies(p.Scenario, name) {
 		return consequence.Healing{}
 	}
 	return consequence.HealingOf(func(a run.Aftermath) *run.Result { return p.execute(loop.Case{Schedule: s, Aftermath: a}) }, name)

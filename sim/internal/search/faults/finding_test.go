@@ -25,7 +25,7 @@ func abandonedAfter(t *testing.T, runs int, o Options) (*Search, *finding.Report
 	defer abandon()
 	p := player(t, "none")
 	play, simulate, failed := p.Runner()[0], p.simulate, false
-	p.simulate = func(s *run.Story, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result {
+	p.simulate = func(s *run.LoadedScenario, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result {
 		if stop.Aborted(ctx) {
 			t.Error("a run begins although runs are abandoned")
 		}

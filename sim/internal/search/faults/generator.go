@@ -9,7 +9,7 @@ import (
 
 // A generator derives the faults and schedules that are worth trying from the reference run of a Player.
 type generator struct {
-	story     *run.Story
+	scenario  *run.LoadedScenario
 	checks    func() iter.Seq[*check.Check]
 	reference *referenceRun
 	// inChild reports that the controllers run in a child process.
@@ -22,7 +22,7 @@ type generator struct {
 
 func (p *Player) generator() generator {
 	return generator{
-		story: p.Story, checks: p.checks, reference: &p.reference, inChild: p.runner != nil,
+		scenario: p.Scenario, checks: p.checks, reference: &p.reference, inChild: p.runner != nil,
 		underTest: p.underTest, elects: p.elects, cachedKinds: p.cachedKinds,
 	}
 }

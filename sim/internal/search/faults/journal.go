@@ -42,7 +42,7 @@ var ErrOther = errors.New("belongs to another search")
 // otherwise it starts empty.
 func OpenJournal(path string, p *Player, resume bool) (*ScheduleJournal, error) {
 	j := &ScheduleJournal{known: map[string]*ScheduleOutcome{}}
-	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &ScheduleOutcome{Hash: p.reference.outcome.Hash}}
+	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Scenario.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &ScheduleOutcome{Hash: p.reference.outcome.Hash}}
 	mask.PublicWithin(head.Schedule) // a journal needs its first line
 	var whole int64
 	var err error

@@ -25,7 +25,7 @@ type scenarioJournal struct {
 
 // open opens the journal for a search. A second search of the same scenario continues from the first.
 func (js *Journals) open(p *Player) (*ScheduleJournal, error) {
-	file, name := p.Story.Pos.File, p.Story.Metadata.Name+"-"+p.Variant
+	file, name := p.Scenario.Pos.File, p.Scenario.Metadata.Name+"-"+p.Variant
 	earlier := slices.IndexFunc(js.all, func(j scenarioJournal) bool { return j.scenarioFile == file })
 	if earlier >= 0 {
 		old := js.all[earlier]

@@ -61,21 +61,21 @@ expect: [{name: nothing-half-made, eventually: 'secret("default/a") == null || c
 // sends. The search finds it right after the single faults, deterministically.
 func TestLeads(t *testing.T) {
 	path := scenarioFile(t, rollbackScenario)
-	var stories [2]string
-	for i := range stories {
+	var loaded [2]string
+	for i := range loaded {
 		p := playerFor(t, path, "none", rollback)
 		r, err := NewSearch(p, p.Runner(), Options{Budget: 200, First: true}).Do(t.Context())
 		if err != nil || len(r.Findings) != 1 {
 			t.Fatalf("want one finding, got %+v: %v", r, err)
 		}
 		f := r.Findings[0]
-		stories[i] = fmt.Sprint(f.First, f.Story)
-		if c := r.Schedules; c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 || !strings.Contains(stories[i], "delete Secret") {
-			t.Errorf("want the failed deletion among the first pairs, got %s after %+v", stories[i], c)
+		loaded[i] = fmt.Sprint(f.First, f.Narrative)
+		if c := r.Schedules; c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 || !strings.Contains(loaded[i], "delete Secret") {
+			t.Errorf("want the failed deletion among the first pairs, got %s after %+v", loaded[i], c)
 		}
 	}
-	t.Log(stories[0])
-	if diff := cmp.Diff(stories[0], stories[1]); diff != "" {
+	t.Log(loaded[0])
+	if diff := cmp.Diff(loaded[0], loaded[1]); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -20,13 +20,13 @@ const failedRenewals = 16
 // expired, or its renewals fail while its other requests succeed.
 func (g generator) lostLeases(in windows) []fault.Schedule {
 	for s := range g.candidateSteps(g.firstUserStep(), in) {
-		i := slices.IndexFunc(g.story.Controllers, func(c scenario.Controller) bool { return c.Name == s.Point.Process && c.ElectsItself() })
+		i := slices.IndexFunc(g.scenario.Controllers, func(c scenario.Controller) bool { return c.Name == s.Point.Process && c.ElectsItself() })
 		if i < 0 || !engine.IsWrite(s.Point.Verb) {
 			continue
 		}
-		key := g.story.Controllers[i].Lease
+		key := g.scenario.Controllers[i].Lease
 		until := slices.IndexFunc(g.reference.steps, func(other engine.Step) bool { return other.Point == s.Point })
-		election := state.ElectionAfter(&engine.Trace{Steps: g.reference.steps[:until]}, key, g.story.Replicas()[key])
+		election := state.ElectionAfter(&engine.Trace{Steps: g.reference.steps[:until]}, key, g.scenario.Replicas()[key])
 		if election.Holder != s.Point.Process {
 			continue
 		}

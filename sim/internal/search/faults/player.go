@@ -19,8 +19,8 @@ import (
 
 // A Setting holds the inputs that all runs of a search share.
 type Setting struct {
-	Story   *run.Story
-	Variant string
+	Scenario *run.LoadedScenario
+	Variant  string
 	// Seed determines the randomness within a run, so that generated names are the same in all
 	// runs.
 	Seed uint64
@@ -62,7 +62,7 @@ type Tree struct {
 func (t *Tree) SetPrograms(programs cause.ProcessSources) { t.programs = programs }
 
 // A Simulator runs a case on a scenario, with the built-in controllers or the programs that it is given.
-type Simulator = func(scenario *run.Story, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result
+type Simulator = func(scenario *run.LoadedScenario, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result
 
 // A Player runs schedules one at a time in this process.
 type Player struct {
@@ -114,7 +114,7 @@ func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *finding.NoVerdict
 		s.Bound = finding.DefaultBound
 	}
 	p := &Player{task: t, simulate: simulate, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
-	for _, c := range s.Story.Controllers {
+	for _, c := range s.Scenario.Controllers {
 		p.underTest[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}
 	var err error
@@ -123,7 +123,7 @@ func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *finding.NoVerdict
 	}
 	r := p.runWarm(nil)
 	if r.Status != run.Judged {
-		return nil, fmt.Errorf("%s, variant %s: the baseline run is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
+		return nil, fmt.Errorf("%s, variant %s: the baseline run is %s: %s", s.Scenario.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
 	p.missing = state.MissingCapabilities(r.Trace)
 	p.setReference(r, nil)
@@ -148,7 +148,7 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 	}
 	w.hashes, _ = orderHashes(r.Trace)
 	if p.AwaitsRetries {
-		w.keys = keysAtEnd(p.Story, r.Trace)
+		w.keys = keysAtEnd(p.Scenario, r.Trace)
 	}
 	p.reference = w
 	p.analyzer = cause.New(r, faults).Among(p.programs())
@@ -183,13 +183,13 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *run.Result {
 func (p *Player) execute(c loop.Case) *run.Result {
 	c.Seed, c.Extra = p.Seed+c.Seed, p.Bound
 	c.World = loop.FixedWorld(func(c loop.Case) loop.CaseResult {
-		return loop.CaseResult{Result: p.simulate(p.Story, p.Variant, p.Subjects, p.runner, c)}
+		return loop.CaseResult{Result: p.simulate(p.Scenario, p.Variant, p.Subjects, p.runner, c)}
 	})
 	if p.task == nil {
 		return c.World.Load(c)().Result
 	}
 	r := p.task.One(c).Result
-	r.Story = p.Story // a case that has not run has none
+	r.Scenario = p.Scenario // a case that has not run has none
 	return r
 }
 

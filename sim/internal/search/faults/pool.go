@@ -27,13 +27,13 @@ type Assignment struct {
 
 // Task returns the Assignment from which a worker process recreates s.
 func (s *Setting) Task() Assignment {
-	return Assignment{s.Story.Pos.File, s.Variant, s.Seed, s.Bound, s.AwaitsRetries}
+	return Assignment{s.Scenario.Pos.File, s.Variant, s.Seed, s.Bound, s.AwaitsRetries}
 }
 
 // Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
 // writes their outcomes to out, until in is closed. open loads the task's scenario and its source
 // tree, if any. subjects replace the built-in controllers, as in RunSetting.
-func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignment) (*run.Story, *Tree, error), subjects ...run.RunnableController) error {
+func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignment) (*run.LoadedScenario, *Tree, error), subjects ...run.RunnableController) error {
 	decoder, buffered := gob.NewDecoder(in), bufio.NewWriter(out)
 	encoder := gob.NewEncoder(buffered)
 	var task Assignment
@@ -44,7 +44,7 @@ func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignmen
 	if err != nil {
 		return err
 	}
-	p, err := Open(nil, Setting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, AwaitsRetries: task.AwaitsRetries, Subjects: subjects, Tree: source}, simulate)
+	p, err := Open(nil, Setting{Scenario: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, AwaitsRetries: task.AwaitsRetries, Subjects: subjects, Tree: source}, simulate)
 	if err != nil {
 		return err
 	}

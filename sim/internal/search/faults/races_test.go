@@ -41,11 +41,11 @@ func countCauses(t *testing.T, path string, want ...string) {
 
 func countCausesWith(t *testing.T, seed uint64, path string, want ...string) {
 	t.Helper()
-	story, _, err := read(path)
+	loaded, _, err := read(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: seed, Subjects: []run.RunnableController{host}})
+	p, err := NewPlayer(t, Setting{Scenario: loaded, Variant: "none", Seed: seed, Subjects: []run.RunnableController{host}})
 	if err != nil {
 		t.Fatal(err)
 	}

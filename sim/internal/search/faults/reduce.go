@@ -14,26 +14,26 @@ import (
 
 // A reduction is a scenario without the parts that a finding does not need.
 type reduction struct {
-	story   *run.Story
-	player  *Player
-	failing *run.Result // the run of the finding's schedule
-	events  []int       // the indexes of the removed timeline events
-	clocks  []int       // the indexes of the removed informer delays
-	checks  []int       // the indexes of the removed checks
-	dropped []string    // the names of the removed events
+	scenario *run.LoadedScenario
+	player   *Player
+	failing  *run.Result // the run of the finding's schedule
+	events   []int       // the indexes of the removed timeline events
+	clocks   []int       // the indexes of the removed informer delays
+	checks   []int       // the indexes of the removed checks
+	dropped  []string    // the names of the removed events
 }
 
 // reduce removes timeline events, last first, as long as the schedule still fails for the same
 // cause and the run without faults still passes. It then ends the run as early as the scenario allows.
 func (p *Player) reduce(s fault.Schedule, c cause.Cause) reduction {
-	best := reduction{story: p.Story, player: p}
-	for i := len(p.Story.Timeline) - 1; i >= 0; i-- {
-		candidate, ok := p.without(append(slices.Clone(best.events), i), p.Story.Until, c.Check)
+	best := reduction{scenario: p.Scenario, player: p}
+	for i := len(p.Scenario.Timeline) - 1; i >= 0; i-- {
+		candidate, ok := p.without(append(slices.Clone(best.events), i), p.Scenario.Until, c.Check)
 		if ok && candidate.fails(p, s, c) {
 			best = candidate
 		}
 	}
-	if until := best.shortest(); until < p.Story.Until {
+	if until := best.shortest(); until < p.Scenario.Until {
 		if candidate, ok := p.without(best.events, until, c.Check); ok && candidate.fails(p, s, c) {
 			best = candidate
 		}
@@ -46,7 +46,7 @@ func (p *Player) reduce(s fault.Schedule, c cause.Cause) reduction {
 // not only the same check.
 func (r *reduction) fails(of *Player, s fault.Schedule, c cause.Cause) bool {
 	setting := of.Setting
-	setting.Story = r.story
+	setting.Scenario = r.scenario
 	var err error
 	if r.player, err = newPlayer(of.task, setting, of.simulate, of.lost); err != nil {
 		return false
@@ -69,13 +69,13 @@ func (r *reduction) fails(of *Player, s fault.Schedule, c cause.Cause) bool {
 // that refer to them. ok is false if another event or the needed check depends on them.
 func (p *Player) without(events []int, until time.Duration, needed string) (r reduction, ok bool) {
 	gone := map[string]bool{}
-	short := *p.Story.Scenario
+	short := *p.Scenario.Scenario
 	short.Until, short.Timeline, short.Informers, short.Expect = until, nil, nil, nil
 	r.events = events
-	for i, ev := range p.Story.Timeline {
+	for i, ev := range p.Scenario.Timeline {
 		if slices.Contains(events, i) {
 			gone[ev.Name] = ev.Name != ""
-			r.dropped = append(r.dropped, nameOfEvent(&p.Story.Timeline[i]))
+			r.dropped = append(r.dropped, nameOfEvent(&p.Scenario.Timeline[i]))
 		} else {
 			short.Timeline = append(short.Timeline, ev)
 		}
@@ -85,14 +85,14 @@ func (p *Player) without(events []int, until time.Duration, needed string) (r re
 			return r, false
 		}
 	}
-	for i, c := range p.Story.Informers {
+	for i, c := range p.Scenario.Informers {
 		if c.Hold != nil && (gone[c.Hold.From.Event] || c.Hold.Until != nil && gone[c.Hold.Until.Event]) {
 			r.clocks = append(r.clocks, i)
 		} else {
 			short.Informers = append(short.Informers, c)
 		}
 	}
-	for i, c := range p.Story.Expect {
+	for i, c := range p.Scenario.Expect {
 		if traits := c.Demand.Traits(); gone[traits.From.Event] {
 			r.checks = append(r.checks, i)
 			if c.Name == needed {
@@ -102,8 +102,8 @@ func (p *Player) without(events []int, until time.Duration, needed string) (r re
 			short.Expect = append(short.Expect, c)
 		}
 	}
-	story, err := p.Story.Simulator().Compile(&short)
-	r.story = story
+	loaded, err := p.Scenario.Simulator().Compile(&short)
+	r.scenario = loaded
 	return r, err == nil
 }
 
@@ -115,16 +115,16 @@ func nameOfEvent(ev *scenario.Event) string {
 func (r *reduction) shortest() time.Duration {
 	least := time.Second
 	reach := func(at time.Duration) { least = max(least, at) }
-	for i := range r.story.Timeline {
-		if at := r.story.Timeline[i].At; at != nil {
+	for i := range r.scenario.Timeline {
+		if at := r.scenario.Timeline[i].At; at != nil {
 			reach(*at)
 		}
-		reach(r.story.Timeline[i].After)
+		reach(r.scenario.Timeline[i].After)
 	}
 	if r.player != nil {
 		reach(r.player.reference.lastUser)
 	}
-	for _, c := range r.story.Informers {
+	for _, c := range r.scenario.Informers {
 		if c.Hold != nil {
 			reach(c.Hold.From.Offset)
 			if c.Hold.Until != nil {
@@ -132,8 +132,8 @@ func (r *reduction) shortest() time.Duration {
 			}
 		}
 	}
-	for i := range r.story.Expect {
-		traits := r.story.Expect[i].Demand.Traits()
+	for i := range r.scenario.Expect {
+		traits := r.scenario.Expect[i].Demand.Traits()
 		reach(traits.From.Offset + traits.Lasts)
 	}
 	return (least + time.Second - 1).Truncate(time.Second)

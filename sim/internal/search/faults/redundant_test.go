@@ -67,7 +67,7 @@ func (b *sketch) queue(ms int, op string) {
 // reasons ranks faults, and returns the redundancy of each in the given order.
 func (b *sketch) reasons(faults fault.Schedule, shared time.Duration) (all []redundancy) {
 	p := &Player{
-		Setting: Setting{Story: &run.Story{Scenario: &scenario.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
+		Setting: Setting{Scenario: &run.LoadedScenario{Scenario: &scenario.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
 		reference: referenceRun{steps: b.steps, notes: b.notes, index: map[string]int{}},
 	}
 	for i := range b.steps {

@@ -20,7 +20,7 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	}
 	failed := p.analyzer.Violations(r)
 	isLasting := func(name string) bool {
-		return !consequence.HealingApplies(p.Story, name) || p.analyzer.FailsAnyway(name)
+		return !consequence.HealingApplies(p.Scenario, name) || p.analyzer.FailsAnyway(name)
 	}
 	if len(failed) == 0 || slices.ContainsFunc(failed, isLasting) {
 		return r
@@ -59,7 +59,7 @@ func retryingProcesses(p *Player, r *run.Result, deadline time.Duration) map[str
 			processes[process] = 2 * faultsEnd
 		}
 	}
-	keys := keysAtEnd(p.Story, r.Trace)
+	keys := keysAtEnd(p.Scenario, r.Trace)
 	for id := range keys {
 		delete(processes, id.process)
 	}
@@ -96,7 +96,7 @@ func retriesAfter(t *engine.Trace, deadline time.Duration, latest map[string]tim
 type queueKey struct{ process, queue, name string }
 
 // keysAtEnd returns the keys in all work queues, because a controller may also wait for the retry of a neighbour.
-func keysAtEnd(s *run.Story, t *engine.Trace) map[queueKey]*check.Key {
+func keysAtEnd(s *run.LoadedScenario, t *engine.Trace) map[queueKey]*check.Key {
 	keys := map[queueKey]*check.Key{}
 	for _, key := range check.Keys(t, t.End, check.Limiters(s.Expect)...) {
 		keys[queueKey{key.Process, key.Queue, key.Name}] = key

@@ -12,7 +12,7 @@ import (
 
 // The variant all retries with a back-off, which has grown to minutes when the pod arrives. The variant none has dropped the key.
 func TestOnlyARetryThatIsDueExcusesALateState(t *testing.T) {
-	story, _, err := read(webScenario)
+	loaded, _, err := read(webScenario)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func TestOnlyARetryThatIsDueExcusesALateState(t *testing.T) {
 		{variant: "all", isRed: true},
 		{variant: "none", awaits: true, isRed: true},
 	} {
-		p, err := NewPlayer(t, Setting{Story: story, Variant: c.variant, Seed: 1, AwaitsRetries: c.awaits, Subjects: []run.RunnableController{web}})
+		p, err := NewPlayer(t, Setting{Scenario: loaded, Variant: c.variant, Seed: 1, AwaitsRetries: c.awaits, Subjects: []run.RunnableController{web}})
 		if err != nil {
 			t.Fatal(err)
 		}

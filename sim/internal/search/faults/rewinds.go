@@ -24,7 +24,7 @@ func (p *Player) cachedKinds() map[string]bool {
 	}
 	p.reference.cached = map[string]bool{}
 	lists := func(s engine.Step) bool { return s.Point.Verb == "list" && p.underTest[s.Point.Process] }
-	if p.Story.Given.FrontEnds() < 2 || !slices.ContainsFunc(p.reference.steps, lists) {
+	if p.Scenario.Given.FrontEnds() < 2 || !slices.ContainsFunc(p.reference.steps, lists) {
 		return p.reference.cached
 	}
 	for _, s := range p.detailedReference().Trace.Steps {

@@ -133,7 +133,7 @@ func TestWrittenScenario(t *testing.T) {
 	}
 	source.FS = fstest.MapFS{source.Name: {Data: text}}
 	t.Chdir(t.TempDir())
-	p, err := NewPlayer(t, Setting{Story: s, Variant: "none", Seed: 1, Subjects: []run.RunnableController{web}})
+	p, err := NewPlayer(t, Setting{Scenario: s, Variant: "none", Seed: 1, Subjects: []run.RunnableController{web}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -182,7 +182,7 @@ func TestVerdictsOfOtherVariants(t *testing.T) {
 		{{Point: "user: apply Pod default/a #1", Delay: time.Hour}},
 	} {
 		f := &finding.Finding{Schedule: s}
-		f.Attach(origin{reduced: reduction{story: p.Story}})
+		f.Attach(origin{reduced: reduction{scenario: p.Scenario}})
 		v, err := NewSearch(p, p.Runner(), small).verdicts(f)
 		if err != nil {
 			t.Fatal(err)

@@ -63,7 +63,7 @@ func (g generator) moment(s *engine.Step) fault.Moment {
 // inScenarioSchedule reports whether the scenario file already injects a fault at the decision
 // point.
 func (g generator) inScenarioSchedule(point string) bool {
-	return slices.ContainsFunc(g.story.Schedule, func(f scenario.Fault) bool { return f.Point == point }) ||
+	return slices.ContainsFunc(g.scenario.Schedule, func(f scenario.Fault) bool { return f.Point == point }) ||
 		slices.Contains(g.reference.selected, point)
 }
 

@@ -17,7 +17,7 @@ import (
 const webScenario = "testdata/web.yaml"
 
 // open loads the scenario that these tests search.
-func open(t *testing.T) (*run.Story, scenario.Source) {
+func open(t *testing.T) (*run.LoadedScenario, scenario.Source) {
 	t.Helper()
 	s, source, err := read(webScenario)
 	if err != nil {
@@ -26,7 +26,7 @@ func open(t *testing.T) (*run.Story, scenario.Source) {
 	return s, source
 }
 
-func read(path string) (*run.Story, scenario.Source, error) {
+func read(path string) (*run.LoadedScenario, scenario.Source, error) {
 	simulator, err := sim.New()
 	if err != nil {
 		return nil, scenario.Source{}, err
@@ -50,7 +50,7 @@ func playerFor(t *testing.T, path, variant string, subject run.RunnableControlle
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, Setting{Story: s, Variant: variant, Seed: 1, Subjects: []run.RunnableController{subject}})
+	p, err := NewPlayer(t, Setting{Scenario: s, Variant: variant, Seed: 1, Subjects: []run.RunnableController{subject}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func TestServe(t *testing.T) {
 	if os.Getenv(workerVariable) == "" {
 		return
 	}
-	err := Serve(simulate.Programs(t), os.Stdin, os.Stdout, func(task *Assignment) (*run.Story, *Tree, error) {
+	err := Serve(simulate.Programs(t), os.Stdin, os.Stdout, func(task *Assignment) (*run.LoadedScenario, *Tree, error) {
 		s, _, err := read(task.Path)
 		if os.Getenv(childVariable) != "" {
 			return s, childTree(t), err

@@ -61,7 +61,7 @@ const (
 // survey examines the run without faults, in time that is linear in its length.
 func (p *Player) survey() *survey {
 	b := &survey{steps: p.reference.steps, notes: p.reference.notes, underTest: p.underTest, owners: watchedOwners(p.reference.steps)}
-	b.end, b.situations = p.Story.Until+p.Bound, make([]situation, len(b.steps))
+	b.end, b.situations = p.Scenario.Until+p.Bound, make([]situation, len(b.steps))
 	b.findEpochs()
 	b.findCrashStates()
 	b.findUnreadEvents()

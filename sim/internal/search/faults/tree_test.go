@@ -66,9 +66,9 @@ func TestChildrenAreSearchedTheSame(t *testing.T) {
 	o := Options{Budget: 30, Depth: 1}
 	want := searched(t, "none", o)
 	want.Flags = " --tree here"
-	story, _ := open(t)
+	loaded, _ := open(t)
 	for _, workers := range []int{0, 2} {
-		p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: 1, Tree: childTree(t)})
+		p, err := NewPlayer(t, Setting{Scenario: loaded, Variant: "none", Seed: 1, Tree: childTree(t)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -97,8 +97,8 @@ func TestChildrenAreSearchedTheSame(t *testing.T) {
 
 // A patch set that does not compile is an error before the search starts.
 func TestTreeThatDoesNotCompile(t *testing.T) {
-	story, _ := open(t)
-	_, err := NewPlayer(t, Setting{Story: story, Variant: "broken", Seed: 1, Tree: childTree(t)})
+	loaded, _ := open(t)
+	_, err := NewPlayer(t, Setting{Scenario: loaded, Variant: "broken", Seed: 1, Tree: childTree(t)})
 	if err == nil || !strings.Contains(err.Error(), "does not compile") {
 		t.Errorf("error %v", err)
 	}

@@ -30,7 +30,7 @@ func (q *Query) startWorkers(ctx context.Context, p *Player) (runner WorkerSet, 
 	if q.Task != nil { // many searches are open at a time, and the loop decides how many runs overlap
 		return p.overlapping(w.Jobs + 1), func() {}, nil
 	}
-	if w.Jobs <= 1 || p.Tree != nil && p.Story.CanOverlap() && q.Options.Budget < schedulesPerWorker*w.Jobs {
+	if w.Jobs <= 1 || p.Tree != nil && p.Scenario.CanOverlap() && q.Options.Budget < schedulesPerWorker*w.Jobs {
 		return p.overlapping(max(w.Jobs, 1)), func() {}, nil
 	}
 	if p.Tree != nil { // this process has already started the tree's programs

@@ -36,7 +36,7 @@ const oracleRuns = 3
 // Runs returns about how many runs the result has taken, with those of the oracles.
 func (r CaseResult) Runs() int {
 	isOracle := func(c check.Check) bool { _, is := c.Demand.(*check.Oracle); return is }
-	if r.Story != nil && slices.ContainsFunc(r.Story.Expect, isOracle) {
+	if r.Scenario != nil && slices.ContainsFunc(r.Scenario.Expect, isOracle) {
 		return oracleRuns
 	}
 	return 1

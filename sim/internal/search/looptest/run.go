@@ -31,9 +31,9 @@ type ScriptedRun struct {
 	counts map[string]int
 }
 
-func newRun(c loop.Case, s *run.Story, inputs string) *ScriptedRun {
+func newRun(c loop.Case, s *run.LoadedScenario, inputs string) *ScriptedRun {
 	r := &ScriptedRun{Case: c, Inputs: inputs, objects: map[engine.Ref]engine.Revision{}, counts: map[string]int{}}
-	r.Result.Result = &run.Result{Story: s, Seed: c.Seed, Trace: &engine.Trace{}}
+	r.Result.Result = &run.Result{Scenario: s, Seed: c.Seed, Trace: &engine.Trace{}}
 	for _, f := range c.Schedule {
 		r.Result.Unapplied = append(r.Result.Unapplied, f.Point)
 	}

@@ -24,8 +24,8 @@ import (
 type ScriptedWorld struct {
 	// Script synthesizes a run. Workers call it side by side. If it is nil, every run passes without a step.
 	Script func(*ScriptedRun)
-	// Story is the scenario of every result. It may be nil.
-	Story *run.Story
+	// Scenario is the scenario of every result. It may be nil.
+	Scenario *run.LoadedScenario
 	// Inputs stands for what the world has gained, such as a CRD, and a task may change it. If it is "", equal cases do not
 	// share a run.
 	Inputs string
@@ -44,7 +44,7 @@ func (w *ScriptedWorld) Identify(h *action.History) string {
 
 // Load implements loop.World.
 func (w *ScriptedWorld) Load(c loop.Case) func() loop.CaseResult {
-	r := newRun(c, w.Story, w.Inputs)
+	r := newRun(c, w.Scenario, w.Inputs)
 	return func() loop.CaseResult {
 		w.mu.Lock()
 		w.begun = append(w.begun, c)
@@ -63,14 +63,14 @@ func (w *ScriptedWorld) Begun() []loop.Case {
 	return slices.Clone(w.begun)
 }
 
-// Story returns the Story of a scenario. Its simulator can only compile scenarios, and accepts every one.
-func Story(s *scenario.Scenario) *run.Story {
-	return run.NewStory(s, run.NewSimulator(compiler{}), nil)
+// Scenario returns the LoadedScenario of a scenario. Its simulator can only compile scenarios, and accepts every one.
+func Scenario(s *scenario.Scenario) *run.LoadedScenario {
+	return run.NewLoadedScenario(s, run.NewSimulator(compiler{}), nil)
 }
 
 type compiler struct{ *run.Simulator }
 
-func (compiler) Compile(s *scenario.Scenario) (*run.Story, error) { return Story(s), nil }
+func (compiler) Compile(s *scenario.Scenario) (*run.LoadedScenario, error) { return Scenario(s), nil }
 
 // Do executes a task in a loop of its own, and returns loop.Loop.Runs. An error of the loop ends the test.
 func Do(t *testing.T, jobs int, task loop.Task) (runs int) {

@@ -14,7 +14,7 @@ import (
 
 // open validates the source tree under test, with its binding and patches, and every other tree
 // that the scenarios run beside it and that the cast lacks.
-func (t *Trees) open(setKinds []string, scenarios []*run.Story, cast checkout.Cast) (*checkout.Subject, error) {
+func (t *Trees) open(setKinds []string, scenarios []*run.LoadedScenario, cast checkout.Cast) (*checkout.Subject, error) {
 	if err := cmp.Or(t.checkDir(), t.adoptNamedTree(scenarios)); err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func (t *Trees) open(setKinds []string, scenarios []*run.Story, cast checkout.Ca
 
 // handlersOf returns the Go handlers of the scenarios' applications. Every tree is built with them, so that
 // they can answer whichever process is running.
-func handlersOf(scenarios []*run.Story) (all []checkout.Handler) {
+func handlersOf(scenarios []*run.LoadedScenario) (all []checkout.Handler) {
 	for _, s := range scenarios {
 		for _, a := range s.Given.Applications {
 			if a.Handler != "" && !slices.ContainsFunc(all, func(h checkout.Handler) bool { return h.Application == a.Name }) {
@@ -51,7 +51,7 @@ func handlersOf(scenarios []*run.Story) (all []checkout.Handler) {
 }
 
 // joinCompanions opens the trees that the scenarios run with a fixed patch set.
-func (t *Trees) joinCompanions(subject *checkout.Subject, scenarios []*run.Story, cast checkout.Cast) error {
+func (t *Trees) joinCompanions(subject *checkout.Subject, scenarios []*run.LoadedScenario, cast checkout.Cast) error {
 	for _, s := range scenarios {
 		for _, c := range s.Controllers {
 			actor, _ := cast.Of(c, "")
@@ -75,7 +75,7 @@ func (t *Trees) join(subject *checkout.Subject, name, set string, handlers []che
 }
 
 // OpenAlone opens the selected tree or one of its companions, as the scenarios would run it. It builds nothing.
-func (t *Trees) OpenAlone(name string, scenarios []*run.Story) (*checkout.Subject, error) {
+func (t *Trees) OpenAlone(name string, scenarios []*run.LoadedScenario) (*checkout.Subject, error) {
 	if name == t.Dir {
 		name = ""
 	}
@@ -102,7 +102,7 @@ func (t *Trees) openOther(name string, handlers []checkout.Handler) (*checkout.S
 }
 
 // build compiles the patch sets and returns the cases of the scenarios under them.
-func (t *Trees) build(subject *checkout.Subject, sets []checkout.Set, scenarios []*run.Story) ([]PlannedRun, error) {
+func (t *Trees) build(subject *checkout.Subject, sets []checkout.Set, scenarios []*run.LoadedScenario) ([]PlannedRun, error) {
 	c, err := t.Config()
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (t *Trees) build(subject *checkout.Subject, sets []checkout.Set, scenarios 
 	return t.cases(subject, sets, as, scenarios, c.Main != nil)
 }
 
-func (t *Trees) cases(subject *checkout.Subject, sets []checkout.Set, as map[string]string, scenarios []*run.Story, runsMain bool) (cases []PlannedRun, _ error) {
+func (t *Trees) cases(subject *checkout.Subject, sets []checkout.Set, as map[string]string, scenarios []*run.LoadedScenario, runsMain bool) (cases []PlannedRun, _ error) {
 	var errs []error
 	skipped := map[string]int{} // number of scenarios, by patch set
 	for _, sc := range scenarios {
@@ -178,7 +178,7 @@ func (t *Trees) SetRunners(c *PlannedRun, subject *checkout.Subject) {
 
 // adapt makes the source tree run the scenario's controllers. It also returns the patch sets for
 // which the adapted scenario has verdicts.
-func adapt(original *run.Story, subject *checkout.Subject, sets []checkout.Set, as map[string]string, runsMain bool) (*run.Story, []checkout.Set, error) {
+func adapt(original *run.LoadedScenario, subject *checkout.Subject, sets []checkout.Set, as map[string]string, runsMain bool) (*run.LoadedScenario, []checkout.Set, error) {
 	var sc *scenario.Scenario
 	var err error
 	switch {

@@ -96,10 +96,12 @@ func (s *CodeSource) crdTree(p *project.File) *checkout.Tree {
 }
 
 // Load reads and compiles the scenarios in paths.
-func (s *CodeSource) Load(paths []string) ([]*run.Story, error) { return s.loadWith(nil, paths) }
+func (s *CodeSource) Load(paths []string) ([]*run.LoadedScenario, error) {
+	return s.loadWith(nil, paths)
+}
 
 // loadWith is Load with trees that replace fakes and models.
-func (s *CodeSource) loadWith(trees []project.Tree, paths []string) ([]*run.Story, error) {
+func (s *CodeSource) loadWith(trees []project.Tree, paths []string) ([]*run.LoadedScenario, error) {
 	if slices.Contains(paths, "") {
 		return nil, errors.New("expected the path of a scenario, found an empty argument: check the variable that should hold it")
 	}

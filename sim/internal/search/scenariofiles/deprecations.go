@@ -30,7 +30,7 @@ func (d *Deprecations) ControllerType(name string) string {
 
 // Load loads the scenarios in paths and prints the note for the old names recorded so far,
 // including theirs. d may be nil.
-func (d *Deprecations) Load(m *run.Simulator, paths ...string) ([]*run.Story, error) {
+func (d *Deprecations) Load(m *run.Simulator, paths ...string) ([]*run.LoadedScenario, error) {
 	scenarios, err := m.Load(paths...)
 	if d != nil {
 		for _, s := range scenarios {

@@ -10,7 +10,7 @@ import (
 // cases have the variants of models, and sets holds the patch set of each case.
 func (s CodeSource) PlanGate(paths, setKinds []string) (_ *Plan, sets []string, _ error) {
 	all := &Selection{Variant: All, CodeSource: s}
-	plan, err := all.planWithCast(paths, func(p *Plan, scenarios []*run.Story) (err error) {
+	plan, err := all.planWithCast(paths, func(p *Plan, scenarios []*run.LoadedScenario) (err error) {
 		own, _ := all.Trees.splitByTree(p.Cast, scenarios)
 		variesActor := len(own) == 0 || hasPatchedModel(p)
 		if !variesActor || len(s.Trees.RealChoice().Names()) == 0 {
@@ -32,7 +32,7 @@ func hasPatchedModel(p *Plan) bool {
 	return false
 }
 
-func (t *Trees) planTreeGate(p *Plan, scenarios []*run.Story, setKinds []string) (err error) {
+func (t *Trees) planTreeGate(p *Plan, scenarios []*run.LoadedScenario, setKinds []string) (err error) {
 	if p.Subject, err = t.open(setKinds, scenarios, p.Cast); err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func (t *Trees) planTreeGate(p *Plan, scenarios []*run.Story, setKinds []string)
 }
 
 // planRealGate varies the patches of one of the source trees of --real.
-func (s *Selection) planRealGate(p *Plan, scenarios []*run.Story, setKinds []string) (sets []string, _ error) {
+func (s *Selection) planRealGate(p *Plan, scenarios []*run.LoadedScenario, setKinds []string) (sets []string, _ error) {
 	name := s.Trees.Dir
 	s.Trees.Dir = ""
 	if err := s.Trees.checkNoTreeFlags(); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // HashOfOuterInputs returns a hash of what the runs of a scenario take from outside its file: the objects of its fixtures, its
 // CRDs, and the variables of the shell. Two shards that differ in those have not searched the same scenario.
-func HashOfOuterInputs(s *run.Story) []byte {
+func HashOfOuterInputs(s *run.LoadedScenario) []byte {
 	hash := sha256.New()
 	for _, o := range s.Given.Objects {
 		_ = json.NewEncoder(hash).Encode(o.Content) // it was decoded from a file

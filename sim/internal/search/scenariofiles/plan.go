@@ -12,7 +12,7 @@ import (
 
 // A PlannedRun is one scenario under one variant, with the programs that run it.
 type PlannedRun struct {
-	Scenario *run.Story
+	Scenario *run.LoadedScenario
 	Variant  string
 	// Runner is nil for built-in controllers. Isolated is the same runner with a fresh process
 	// for every run.
@@ -40,13 +40,13 @@ type Plan struct {
 	Subject *checkout.Subject // nil for built-in controllers
 	Cast    checkout.Cast     // the source trees of --real
 	// LeftOut are the selected scenarios without a case, for example because their controller lacks the variant.
-	LeftOut []*run.Story
+	LeftOut []*run.LoadedScenario
 
 	shared bool // Subject belongs to a SharedTree, or to Cast
 }
 
 // noteLeftOut sets LeftOut.
-func (p *Plan) noteLeftOut(selected []*run.Story) {
+func (p *Plan) noteLeftOut(selected []*run.LoadedScenario) {
 	p.LeftOut = nil
 	planned := map[string]bool{}
 	for _, c := range p.Cases {

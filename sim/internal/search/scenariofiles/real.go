@@ -76,7 +76,7 @@ const namesOwnTrees = "skipped, because the scenario names its own trees"
 
 // addCastCases adds the cases of scenarios that need no tree under test. It warns about skipped cases, and about controllers
 // that remain models. Unless onlyReal is set, a scenario that uses no real program runs as it is.
-func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool) error {
+func (s *Selection) addCastCases(p *Plan, scenarios []*run.LoadedScenario, onlyReal bool) error {
 	if err := s.validateBeside(p, scenarios); err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 
 // validateBeside checks the variant and the trees for the scenarios that need no tree under test. If the plan has such a tree,
 // the variant may be one of its patch sets.
-func (s *Selection) validateBeside(p *Plan, scenarios []*run.Story) error {
+func (s *Selection) validateBeside(p *Plan, scenarios []*run.LoadedScenario) error {
 	if len(s.Trees.RealChoice().Names()) == 0 {
 		if err := s.Trees.CheckNames(scenarios); err != nil {
 			return err
@@ -138,7 +138,7 @@ func (s *Selection) validateBeside(p *Plan, scenarios []*run.Story) error {
 }
 
 // castCases is modelCases, also for a scenario whose varied controller is a real neighbour.
-func (s *Selection) castCases(sc *run.Story) []PlannedRun {
+func (s *Selection) castCases(sc *run.LoadedScenario) []PlannedRun {
 	if sc.Type() != run.TypeTree {
 		return s.modelCases(sc)
 	}

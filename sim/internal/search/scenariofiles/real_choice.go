@@ -140,7 +140,7 @@ func (r RealChoice) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
 	}
 	var ofModels, ofFakes []run.NeighbourSetup // the singletons of the first take precedence
 	for _, c := range checkouts {
-		if slices.Contains(m.Catalog().StandIns, c.Setup.Plays) {
+		if slices.Contains(m.Catalog().Fakes, c.Setup.Plays) {
 			ofFakes = append(ofFakes, c.Setup)
 		} else {
 			ofModels = append(ofModels, c.Setup)
@@ -162,7 +162,7 @@ func (r RealChoice) folderOf(name string) string {
 }
 
 // runsCheckout reports whether a scenario runs the code of a neighbour, under that name or as the tree under test.
-func (r RealChoice) runsCheckout(sc *run.Story, c *realprogram.RealCheckout) bool {
+func (r RealChoice) runsCheckout(sc *run.LoadedScenario, c *realprogram.RealCheckout) bool {
 	if namesTree(sc, c.Name()) {
 		return true
 	}
@@ -174,7 +174,7 @@ func (r RealChoice) runsCheckout(sc *run.Story, c *realprogram.RealCheckout) boo
 }
 
 // warnUnused says which scenarios run without a neighbour that the user has asked for.
-func (r RealChoice) warnUnused(c *realprogram.RealCheckout, scenarios []*run.Story) {
+func (r RealChoice) warnUnused(c *realprogram.RealCheckout, scenarios []*run.LoadedScenario) {
 	var names []string
 	for _, sc := range scenarios {
 		names = append(names, sc.Metadata.Name)

@@ -26,7 +26,7 @@ func (t *Trees) quiet() *Trees {
 }
 
 // LoadAsPlanned loads scenarios as Plan does, so the trees of --real replace their fakes. It opens no tree.
-func LoadAsPlanned(s *Selection, paths ...string) ([]*run.Story, error) {
+func LoadAsPlanned(s *Selection, paths ...string) ([]*run.LoadedScenario, error) {
 	trees, err := s.Trees.quiet().realTrees()
 	if err != nil {
 		return nil, err

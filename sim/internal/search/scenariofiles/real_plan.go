@@ -14,7 +14,7 @@ import (
 // PlanReal selects the cases in which a program of --real replaces a model or a fake, and builds those programs. It leaves
 // out the scenarios that need the tree under test.
 func (s *Selection) PlanReal(paths []string) (*Plan, error) {
-	return s.planWithCast(paths, func(p *Plan, scenarios []*run.Story) error {
+	return s.planWithCast(paths, func(p *Plan, scenarios []*run.LoadedScenario) error {
 		if err := s.Trees.checkNoTreeFlags(); err != nil {
 			return err
 		}
@@ -23,7 +23,7 @@ func (s *Selection) PlanReal(paths []string) (*Plan, error) {
 }
 
 // planWithCast opens the real programs, has addCases select the cases, and builds the programs that those need.
-func (s *Selection) planWithCast(paths []string, addCases func(*Plan, []*run.Story) error) (*Plan, error) {
+func (s *Selection) planWithCast(paths []string, addCases func(*Plan, []*run.LoadedScenario) error) (*Plan, error) {
 	p := &Plan{}
 	scenarios, err := s.openCast(p, paths)
 	if err == nil {
@@ -40,7 +40,7 @@ func (s *Selection) planWithCast(paths []string, addCases func(*Plan, []*run.Sto
 }
 
 // addRealCases adds the cases of Plan. If --real names trees, it leaves out the scenarios that use none of them.
-func (s *Selection) addRealCases(p *Plan, scenarios []*run.Story) (err error) {
+func (s *Selection) addRealCases(p *Plan, scenarios []*run.LoadedScenario) (err error) {
 	onlyReal := len(s.Trees.RealChoice().Names()) > 0
 	own, others := s.Trees.splitByTree(p.Cast, scenarios)
 	if len(own) == 0 {
@@ -58,7 +58,7 @@ func (s *Selection) addRealCases(p *Plan, scenarios []*run.Story) (err error) {
 }
 
 // splitByTree returns the scenarios that the tree under test runs, and the others.
-func (t *Trees) splitByTree(cast checkout.Cast, scenarios []*run.Story) (own, others []*run.Story) {
+func (t *Trees) splitByTree(cast checkout.Cast, scenarios []*run.LoadedScenario) (own, others []*run.LoadedScenario) {
 	hasNames := len(t.RealChoice().Names()) > 0
 	for _, sc := range scenarios {
 		var isOwn bool
@@ -80,11 +80,11 @@ func (t *Trees) splitByTree(cast checkout.Cast, scenarios []*run.Story) (own, ot
 }
 
 // pinned returns the controllers of a scenario that have a fixed variant. Only those can run beside the tree under test.
-func pinned(sc *run.Story) []scenario.Controller {
+func pinned(sc *run.LoadedScenario) []scenario.Controller {
 	return slices.DeleteFunc(slices.Clone(sc.Controllers), func(c scenario.Controller) bool { return c.Variant == "" })
 }
 
-func usesCast(cast checkout.Cast, sc *run.Story) bool {
+func usesCast(cast checkout.Cast, sc *run.LoadedScenario) bool {
 	return slices.ContainsFunc(pinned(sc), func(c scenario.Controller) bool {
 		actor, _ := cast.Of(c, "")
 		return actor != nil
@@ -106,7 +106,7 @@ func (t *Trees) checkNoTreeFlags() error {
 }
 
 // addTreeCases adds the cases that the tree under test runs, beside the plan's cast.
-func (s *Selection) addTreeCases(p *Plan, scenarios []*run.Story) error {
+func (s *Selection) addTreeCases(p *Plan, scenarios []*run.LoadedScenario) error {
 	if err := buildBeside(p.Cast, scenarios); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (s *Selection) addTreeCases(p *Plan, scenarios []*run.Story) error {
 }
 
 // buildBeside builds the members of a cast that scenarios run beside the tree under test.
-func buildBeside(cast checkout.Cast, scenarios []*run.Story) error {
+func buildBeside(cast checkout.Cast, scenarios []*run.LoadedScenario) error {
 	for _, sc := range scenarios {
 		if _, err := cast.Ensemble(pinned(sc), ""); err != nil {
 			return err
@@ -155,7 +155,7 @@ func (p *Plan) buildCast(t *Trees) error {
 }
 
 // openCast loads the selected scenarios with the real programs in place of their fakes, and opens those programs as p.Cast.
-func (s *Selection) openCast(p *Plan, paths []string) ([]*run.Story, error) {
+func (s *Selection) openCast(p *Plan, paths []string) ([]*run.LoadedScenario, error) {
 	trees, err := s.Trees.realTrees()
 	if err != nil {
 		return nil, err
@@ -189,17 +189,17 @@ func (t *Trees) addActor(cast *checkout.Cast, c *project.Tree, variants []string
 }
 
 // addNeighbours adds the real neighbours that some scenario runs to a cast, except for the one that is the tree under test.
-func (t *Trees) addNeighbours(cast *checkout.Cast, scenarios []*run.Story) error {
+func (t *Trees) addNeighbours(cast *checkout.Cast, scenarios []*run.LoadedScenario) error {
 	checkouts, err := t.RealChoice().neighbours()
 	if err != nil {
 		return err
 	}
 	for _, c := range checkouts {
-		unaffected := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool { return t.RealChoice().runsCheckout(sc, c) })
+		unaffected := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.LoadedScenario) bool { return t.RealChoice().runsCheckout(sc, c) })
 		if len(unaffected) > 0 {
 			t.RealChoice().warnUnused(c, unaffected)
 		}
-		namesIt := func(sc *run.Story) bool { return namesTree(sc, c.Name()) }
+		namesIt := func(sc *run.LoadedScenario) bool { return namesTree(sc, c.Name()) }
 		if t.isVaried(c.Name(), scenarios) || !slices.ContainsFunc(scenarios, namesIt) {
 			continue
 		}
@@ -217,13 +217,13 @@ func (t *Trees) addNeighbours(cast *checkout.Cast, scenarios []*run.Story) error
 }
 
 // isVaried reports whether a neighbour is the tree under test: --tree names it, or it gets the patches.
-func (t *Trees) isVaried(name string, scenarios []*run.Story) bool {
+func (t *Trees) isVaried(name string, scenarios []*run.LoadedScenario) bool {
 	if t.Dir != "" {
 		return t.Dir == name
 	}
-	return t.Patches != "" && slices.ContainsFunc(scenarios, func(sc *run.Story) bool { return sc.Tree() == name })
+	return t.Patches != "" && slices.ContainsFunc(scenarios, func(sc *run.LoadedScenario) bool { return sc.Tree() == name })
 }
 
-func namesTree(sc *run.Story, name string) bool {
+func namesTree(sc *run.LoadedScenario, name string) bool {
 	return slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool { return c.Tree == name })
 }

@@ -64,8 +64,8 @@ func (s *Selection) Validate() error {
 }
 
 // validateFor is like Validate, but needs no variant if every scenario has only one.
-func (s *Selection) validateFor(scenarios []*run.Story) error {
-	if s.Variant == "" && !slices.ContainsFunc(scenarios, func(sc *run.Story) bool { return len(sc.Variants()) > 1 }) {
+func (s *Selection) validateFor(scenarios []*run.LoadedScenario) error {
+	if s.Variant == "" && !slices.ContainsFunc(scenarios, func(sc *run.LoadedScenario) bool { return len(sc.Variants()) > 1 }) {
 		s.Variant = All
 	}
 	return s.Validate()
@@ -96,7 +96,7 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 		return s.planTree(scenarios, nil)
 	}
 	p := &Plan{}
-	if slices.ContainsFunc(scenarios, func(sc *run.Story) bool { return sc.Type() == run.TypeTree }) {
+	if slices.ContainsFunc(scenarios, func(sc *run.LoadedScenario) bool { return sc.Type() == run.TypeTree }) {
 		p, err = s.planTree(scenarios, nil)
 	} else if err = s.validateFor(scenarios); err == nil && s.Trees.File != "" {
 		s.Trees.warn("only models run, and no source tree of %s: add --real all to run the trees instead", s.Trees.File)
@@ -118,7 +118,7 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 	return p, nil
 }
 
-func (s *Selection) planTree(scenarios []*run.Story, cast checkout.Cast) (p *Plan, err error) {
+func (s *Selection) planTree(scenarios []*run.LoadedScenario, cast checkout.Cast) (p *Plan, err error) {
 	subject, err := s.Trees.open(nil, scenarios, cast)
 	if err != nil {
 		return nil, err
@@ -153,8 +153,8 @@ func (s *Selection) planTree(scenarios []*run.Story, cast checkout.Cast) (p *Pla
 }
 
 // Filter returns the scenarios that match Controller and Label. It fails if none does.
-func (s *Selection) Filter(loaded []*run.Story) ([]*run.Story, error) {
-	matching := slices.DeleteFunc(slices.Clone(loaded), func(sc *run.Story) bool { return !s.matches(sc) })
+func (s *Selection) Filter(loaded []*run.LoadedScenario) ([]*run.LoadedScenario, error) {
+	matching := slices.DeleteFunc(slices.Clone(loaded), func(sc *run.LoadedScenario) bool { return !s.matches(sc) })
 	if len(matching) == 0 {
 		return nil, s.noMatch(loaded)
 	}
@@ -162,7 +162,7 @@ func (s *Selection) Filter(loaded []*run.Story) ([]*run.Story, error) {
 }
 
 // noMatch explains why the selection is empty.
-func (s *Selection) noMatch(loaded []*run.Story) error {
+func (s *Selection) noMatch(loaded []*run.LoadedScenario) error {
 	if err := s.validateController(); err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (s *Selection) noMatch(loaded []*run.Story) error {
 }
 
 // labels returns the sorted labels of the scenarios.
-func labels(scenarios []*run.Story) []string {
+func labels(scenarios []*run.LoadedScenario) []string {
 	var known []string
 	for _, sc := range scenarios {
 		known = append(known, sc.Metadata.Labels...)
@@ -188,12 +188,12 @@ func labels(scenarios []*run.Story) []string {
 	return slices.Compact(known)
 }
 
-func (s *Selection) matches(sc *run.Story) bool {
+func (s *Selection) matches(sc *run.LoadedScenario) bool {
 	return (s.Controller == "" || s.Controller == sc.Type()) && (s.Label == "" || slices.Contains(sc.Metadata.Labels, s.Label))
 }
 
 // modelCases returns the selected cases of a scenario for a built-in controller.
-func (s *Selection) modelCases(sc *run.Story) (cases []PlannedRun) {
+func (s *Selection) modelCases(sc *run.LoadedScenario) (cases []PlannedRun) {
 	if !s.matches(sc) {
 		return nil
 	}

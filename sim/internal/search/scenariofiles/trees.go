@@ -224,7 +224,7 @@ func (t *Trees) project() (*project.File, error) {
 }
 
 // adoptNamedTree selects the tree that the scenarios name, unless the flags select one.
-func (t *Trees) adoptNamedTree(scenarios []*run.Story) error {
+func (t *Trees) adoptNamedTree(scenarios []*run.LoadedScenario) error {
 	for _, s := range scenarios {
 		name := s.Tree()
 		if name == "" || name == t.Dir {
@@ -254,7 +254,7 @@ func (t *Trees) checkDir() error {
 }
 
 // CheckNames fails if a scenario names a tree that the project lacks.
-func (t *Trees) CheckNames(scenarios []*run.Story) error {
+func (t *Trees) CheckNames(scenarios []*run.LoadedScenario) error {
 	p, err := t.project()
 	if err != nil {
 		return err
@@ -275,8 +275,8 @@ func (t *Trees) CheckNames(scenarios []*run.Story) error {
 
 // checkNamesBesideModels is CheckNames for the scenarios that vary a model. Such a scenario names a tree if it was saved with a
 // real neighbour.
-func (t *Trees) checkNamesBesideModels(scenarios []*run.Story) error {
-	ofModels := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool {
+func (t *Trees) checkNamesBesideModels(scenarios []*run.LoadedScenario) error {
+	ofModels := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.LoadedScenario) bool {
 		return sc.Type() == run.TypeTree || !slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool { return c.Tree != "" })
 	})
 	if len(ofModels) == 0 {

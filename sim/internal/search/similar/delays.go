@@ -68,7 +68,7 @@ func longestDelay(saved time.Duration, step *engine.Step, r *run.Result) time.Du
 func lastWrite(r *run.Result) time.Duration {
 	for _, s := range slices.Backward(r.Trace.Steps) {
 		isSender := func(c scenario.Controller) bool { return c.Name == s.Point.Process }
-		if slices.ContainsFunc(r.Story.Controllers, isSender) && run.IsSignificant(&s) {
+		if slices.ContainsFunc(r.Scenario.Controllers, isSender) && run.IsSignificant(&s) {
 			return s.At
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // late as the scenario can wait, because a sleep outlasts the lag or the hold that the author has written.
 func (c candidate) lagged(r *run.Result) (all []candidate) {
 	free := freePoints(r, func(p engine.Point) bool { return p.Verb == engine.VerbDeliver })
-	for _, informer := range r.Story.Informers {
+	for _, informer := range r.Scenario.Informers {
 		for _, late := range lateEvents(informer, r) {
 			saved := late.At - late.Raised
 			longest := longestDelay(saved, late, r)
@@ -52,6 +52,6 @@ func hasBegun(hold *scenario.Hold, step int, r *run.Result) bool {
 		return r.Trace.Steps[step].At > hold.From.Offset
 	}
 	return slices.ContainsFunc(r.Events, func(e run.DoneEvent) bool {
-		return r.Story.Timeline[e.Index].Name == hold.From.Event && e.Step < step
+		return r.Scenario.Timeline[e.Index].Name == hold.From.Event && e.Step < step
 	})
 }

@@ -20,9 +20,9 @@ func podEvent(n int) engine.Point {
 }
 
 // waiting returns the runs of an operator that gets an event in each second, and has some patience with the last one.
-func waiting(patience time.Duration) func(*run.Story) *run.Result {
-	return func(sc *run.Story) *run.Result {
-		r := &run.Result{Story: sc, Trace: &engine.Trace{End: sc.Until}}
+func waiting(patience time.Duration) func(*run.LoadedScenario) *run.Result {
+	return func(sc *run.LoadedScenario) *run.Result {
+		r := &run.Result{Scenario: sc, Trace: &engine.Trace{End: sc.Until}}
 		var last engine.Step
 		for n := 1; n <= podEvents; n++ {
 			step := engine.Step{Point: podEvent(n), Raised: time.Duration(n) * time.Second}
@@ -39,10 +39,10 @@ func waiting(patience time.Duration) func(*run.Story) *run.Result {
 	}
 }
 
-func withInformer(informer scenario.InformerClock) *run.Story {
+func withInformer(informer scenario.InformerClock) *run.LoadedScenario {
 	informer.Process = "op"
 	informer.Kind = "Pod"
-	return run.NewStory(&scenario.Scenario{
+	return run.NewLoadedScenario(&scenario.Scenario{
 		Controllers: []scenario.Controller{{Name: "op", Type: run.TypeTree}}, Informers: []scenario.InformerClock{informer}, Until: 10 * time.Minute,
 	}, nil, nil)
 }
@@ -75,7 +75,7 @@ func TestASleepDoesNotOutlastAnInformerDelay(t *testing.T) {
 
 func TestADelayOutlastsTheLastWriteOfAController(t *testing.T) {
 	const sleep = 8 * time.Minute
-	judge := func(sc *run.Story) *run.Result {
+	judge := func(sc *run.LoadedScenario) *run.Result {
 		r := waiting(sleep)(sc)
 		deletion := engine.Step{Point: engine.Point{Process: "op", Verb: "delete"}, Changes: []engine.Change{{}}}
 		deletion.At = podEvents*time.Second + sleep
@@ -93,7 +93,7 @@ func TestLaterEventsWaitForALongerDelay(t *testing.T) {
 	written.Timeline = []scenario.Event{{At: new(time.Second)}, {At: new(time.Minute)}}
 	judge := waiting(time.Second)
 	got := Search(judge(written), &KnownBug{Checks: []string{"holds"}}, judge)
-	failing := got.Run.Story
+	failing := got.Run.Scenario
 	if *failing.Timeline[0].At != time.Second || *failing.Timeline[1].At < time.Minute+failing.Schedule[0].Delay {
 		t.Errorf("want only the second event to wait, got %v and %v", *failing.Timeline[0].At, *failing.Timeline[1].At)
 	}

@@ -43,8 +43,8 @@ type KnownBug struct {
 //   - The other faults of a saved finding move to repetitions of their requests and events.
 //
 // bug may be nil. The bug is then the check in the name of a saved finding, or else any check.
-func Search(asWritten *run.Result, bug *KnownBug, judge func(*run.Story) *run.Result) ScenarioReplay {
-	if asWritten.Status != run.Judged || asWritten.Red() || asWritten.Story.Type() != run.TypeTree {
+func Search(asWritten *run.Result, bug *KnownBug, judge func(*run.LoadedScenario) *run.Result) ScenarioReplay {
+	if asWritten.Status != run.Judged || asWritten.Red() || asWritten.Scenario.Type() != run.TypeTree {
 		return ScenarioReplay{Run: asWritten}
 	}
 	s := newScenarioSchedules(asWritten, bug, judge)
@@ -55,7 +55,7 @@ func Search(asWritten *run.Result, bug *KnownBug, judge func(*run.Story) *run.Re
 }
 
 // WithSchedule returns a copy of a scenario with other faults and another grace period.
-func WithSchedule(sc *run.Story, schedule []scenario.Fault, grace time.Duration) *run.Story {
+func WithSchedule(sc *run.LoadedScenario, schedule []scenario.Fault, grace time.Duration) *run.LoadedScenario {
 	content := *sc.Scenario
 	content.Schedule = schedule
 	content.Grace = grace
@@ -90,7 +90,7 @@ func (s ScenarioReplay) UntestedFault() *scenario.Fault {
 	if s.Attempts == nil || s.Attempts.Status() != Untested {
 		return nil
 	}
-	for _, f := range s.Run.Story.Schedule {
+	for _, f := range s.Run.Scenario.Schedule {
 		if !f.Optional && slices.Contains(s.Attempts.Unapplied, f.Point) {
 			return &f
 		}
@@ -106,10 +106,10 @@ func (s ScenarioReplay) Remarks() []string {
 	text := s.Attempts.Describe("bug")
 	if s.FailsNearby() || s.Run.Status != run.Judged {
 		var faults []string
-		for _, f := range s.Run.Story.Schedule {
+		for _, f := range s.Run.Scenario.Schedule {
 			faults = append(faults, cause.DescribeFault(f.Fault))
 		}
-		if s.Run.Story.Until > s.writtenUntil {
+		if s.Run.Scenario.Until > s.writtenUntil {
 			faults = append(faults, "the later events of the timeline wait for that")
 		}
 		return []string{text + ": " + strings.Join(faults, "; ")}

@@ -22,8 +22,8 @@ const defaultGrace = 5 * time.Minute
 // scenarioSchedules implements SimilarSchedules for a scenario that passes as it is written.
 type scenarioSchedules struct {
 	asWritten *run.Result
-	story     *run.Story
-	judge     func(*run.Story) *run.Result
+	scenario  *run.LoadedScenario
+	judge     func(*run.LoadedScenario) *run.Result
 	// bug names the checks that show the bug. If it is empty, any check does.
 	bug []string
 	// isKnown reports that the scenario has shown its bug on another revision.
@@ -36,10 +36,10 @@ type scenarioSchedules struct {
 	replay   ScenarioReplay
 }
 
-func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*run.Story) *run.Result) *scenarioSchedules {
+func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*run.LoadedScenario) *run.Result) *scenarioSchedules {
 	s := &scenarioSchedules{
-		asWritten: asWritten, story: asWritten.Story, judge: judge, bug: savedCheck(asWritten), unapplied: asWritten.Unapplied,
-		runsLeft: maxRuns, replay: ScenarioReplay{Run: asWritten, writtenUntil: asWritten.Story.Until},
+		asWritten: asWritten, scenario: asWritten.Scenario, judge: judge, bug: savedCheck(asWritten), unapplied: asWritten.Unapplied,
+		runsLeft: maxRuns, replay: ScenarioReplay{Run: asWritten, writtenUntil: asWritten.Scenario.Until},
 	}
 	if known != nil {
 		s.bug = known.Checks
@@ -49,7 +49,7 @@ func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*ru
 			s.unapplied = nil
 		}
 	}
-	written := candidate{schedule: s.story.Schedule}
+	written := candidate{schedule: s.scenario.Schedule}
 	if len(s.unapplied) > 0 {
 		s.queue = written.moved(asWritten, s.mayLengthen())
 	}
@@ -69,7 +69,7 @@ func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*ru
 
 // savedCheck returns the check that a saved finding is named after. It returns none if the run lacks that check.
 func savedCheck(r *run.Result) []string {
-	name := r.Story.Metadata.Name
+	name := r.Scenario.Metadata.Name
 	id, _, isSaved := ids.SavedAs(name)
 	var checks []string
 	for _, c := range r.Checks {
@@ -81,7 +81,7 @@ func savedCheck(r *run.Result) []string {
 }
 
 // isSaved reports whether the scenario is a saved finding, whose checks hold under every fault of a search.
-func (s *scenarioSchedules) isSaved() bool { return s.story.Grace > 0 }
+func (s *scenarioSchedules) isSaved() bool { return s.scenario.Grace > 0 }
 
 func (s *scenarioSchedules) mayLengthen() bool { return s.isSaved() || s.isKnown }
 
@@ -100,7 +100,7 @@ func (s *scenarioSchedules) Next() []candidate {
 // Run implements SimilarSchedules.
 func (s *scenarioSchedules) Run(all []candidate) (runs []*run.Result) {
 	for _, c := range all {
-		sc := WithSchedule(s.story, c.schedule, s.graceFor(c))
+		sc := WithSchedule(s.scenario, c.schedule, s.graceFor(c))
 		if c.keepsOrder {
 			postpone(sc.Scenario, s.savedEnd(c), c.longestDelay()+sc.Grace)
 		}
@@ -124,9 +124,9 @@ func (s *scenarioSchedules) savedEnd(c candidate) (end time.Duration) {
 // A back-off that has doubled during a delay can last as long again.
 func (s *scenarioSchedules) graceFor(c candidate) time.Duration {
 	if s.isKnown && !c.isLonger {
-		return s.story.Grace
+		return s.scenario.Grace
 	}
-	return max(cmp.Or(s.story.Grace, defaultGrace), c.longestDelay())
+	return max(cmp.Or(s.scenario.Grace, defaultGrace), c.longestDelay())
 }
 
 // Judge implements SimilarSchedules.
@@ -192,23 +192,23 @@ func (s *scenarioSchedules) showsBug(failed string) bool {
 
 // movesUnapplied reports whether a candidate has changed a fault that had no effect in the scenario as it is written.
 func (s *scenarioSchedules) movesUnapplied(c candidate) bool {
-	return slices.ContainsFunc(c.changed, func(i int) bool { return slices.Contains(s.unapplied, s.story.Schedule[i].Point) })
+	return slices.ContainsFunc(c.changed, func(i int) bool { return slices.Contains(s.unapplied, s.scenario.Schedule[i].Point) })
 }
 
 // isOvertaken reports whether a check expects a passing state, and the next event of the timeline has come before the
 // controller has had the check's time after a longer delay. A grace period does not help there: if the user scales to 3 and
 // then to 1 during the delay, a correct controller never has 3 replicas.
 func isOvertaken(name string, c candidate, r *run.Result) bool {
-	i := slices.IndexFunc(r.Story.Expect, func(k check.Check) bool { return k.Name == name })
+	i := slices.IndexFunc(r.Scenario.Expect, func(k check.Check) bool { return k.Name == name })
 	if i < 0 {
 		return false
 	}
-	demand, isEventually := r.Story.Expect[i].Demand.(*check.Eventually)
+	demand, isEventually := r.Scenario.Expect[i].Demand.(*check.Eventually)
 	if !isEventually || demand.Lasting {
 		return false
 	}
 	isTrigger := func(e run.DoneEvent) bool {
-		return demand.Of.Event != "" && r.Story.Timeline[e.Index].Name == demand.Of.Event
+		return demand.Of.Event != "" && r.Scenario.Timeline[e.Index].Name == demand.Of.Event
 	}
 	later := r.Events[slices.IndexFunc(r.Events, isTrigger)+1:]
 	return slices.ContainsFunc(c.changed, func(index int) bool {

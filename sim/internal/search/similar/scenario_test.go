@@ -14,20 +14,20 @@ import (
 )
 
 // savedWith returns a finding of the check "holds" that delays some points.
-func savedWith(points ...string) *run.Story {
+func savedWith(points ...string) *run.LoadedScenario {
 	sc := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "op", Type: run.TypeTree}}, Grace: time.Minute}
 	sc.Metadata.Name = "created-none-holds-0123abcd"
 	for _, point := range points {
 		sc.Schedule = append(sc.Schedule, scenario.Fault{Fault: engine.Fault{Point: point, Delay: time.Millisecond}})
 	}
-	return run.NewStory(sc, nil, nil)
+	return run.NewLoadedScenario(sc, nil, nil)
 }
 
 // scripted returns the runs of an operator that updates 20 other Pods and then web-new. It repeats each update of web-new
 // that is delayed, and onDelays gets these delays.
-func scripted(onDelays func(r *run.Result, delays []time.Duration)) func(*run.Story) *run.Result {
-	return func(sc *run.Story) *run.Result {
-		r := &run.Result{Story: sc, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "holds", OK: true}}}
+func scripted(onDelays func(r *run.Result, delays []time.Duration)) func(*run.LoadedScenario) *run.Result {
+	return func(sc *run.LoadedScenario) *run.Result {
+		r := &run.Result{Scenario: sc, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "holds", OK: true}}}
 		pending := map[string]time.Duration{}
 		for _, f := range sc.Schedule {
 			pending[f.Point] = f.Delay
@@ -57,7 +57,7 @@ func scripted(onDelays func(r *run.Result, delays []time.Duration)) func(*run.St
 }
 
 // failsAfter makes a check fail once enough updates are delayed, the first of them for long enough.
-func failsAfter(name string, updates int, delay time.Duration) func(*run.Story) *run.Result {
+func failsAfter(name string, updates int, delay time.Duration) func(*run.LoadedScenario) *run.Result {
 	return scripted(func(r *run.Result, delays []time.Duration) {
 		if len(delays) >= updates && delays[0] >= delay {
 			r.Checks = []check.Result{{Name: name}}
@@ -73,8 +73,8 @@ func TestFaultsMoveToSimilarPoints(t *testing.T) {
 	hangs := scripted(func(r *run.Result, _ []time.Duration) { r.Status = run.Hung })
 	twice := savedWith(oldUpdate, "op: update Pod web-old #2")
 	for name, c := range map[string]struct {
-		saved *run.Story
-		judge func(*run.Story) *run.Result
+		saved *run.LoadedScenario
+		judge func(*run.LoadedScenario) *run.Result
 		want  ReplayStatus
 		says  string
 	}{
@@ -105,7 +105,7 @@ func TestFaultsMoveToSimilarPoints(t *testing.T) {
 }
 
 func TestAFaultWithoutEffectIsNoAttempt(t *testing.T) {
-	judge := func(sc *run.Story) *run.Result {
+	judge := func(sc *run.LoadedScenario) *run.Result {
 		r := failsAfter("holds", 2, 0)(sc)
 		r.Unapplied = []string{sc.Schedule[0].Point}
 		return r
@@ -120,7 +120,7 @@ func TestOnlyAKnownBugIsJudgedByTheAuthorsDeadlines(t *testing.T) {
 	written.Metadata.Name = "written"
 	written.Grace = 0
 	judge := scripted(func(r *run.Result, _ []time.Duration) {
-		r.Checks = []check.Result{{Name: "in-time", OK: r.Story.Grace > 0}}
+		r.Checks = []check.Result{{Name: "in-time", OK: r.Scenario.Grace > 0}}
 	})
 	if Search(judge(written), nil, judge).FailsNearby() {
 		t.Error("a moved fault fails the scenario by a deadline")
@@ -133,7 +133,7 @@ func TestOnlyAKnownBugIsJudgedByTheAuthorsDeadlines(t *testing.T) {
 const appliedUpdate = "op: update Pod web-new #1"
 
 // writtenWith is like savedWith, for a scenario that its author has written.
-func writtenWith(points ...string) *run.Story {
+func writtenWith(points ...string) *run.LoadedScenario {
 	sc := savedWith(points...)
 	sc.Metadata.Name = "written"
 	sc.Grace = 0
@@ -142,18 +142,18 @@ func writtenWith(points ...string) *run.Story {
 
 func TestASleepIsNoFix(t *testing.T) {
 	known := &KnownBug{Checks: []string{"holds"}}
-	sleeps := func(d time.Duration) func(*run.Story) *run.Result { return failsAfter("holds", 1, d) }
+	sleeps := func(d time.Duration) func(*run.LoadedScenario) *run.Result { return failsAfter("holds", 1, d) }
 	missesDeadline := scripted(func(r *run.Result, delays []time.Duration) {
-		r.Checks[0].OK = delays[0] < time.Second || r.Story.Grace > 0
+		r.Checks[0].OK = delays[0] < time.Second || r.Scenario.Grace > 0
 	})
 	builtIn := savedWith(appliedUpdate)
 	builtIn.Controllers[0].Type = "model"
 	for name, c := range map[string]struct {
-		story *run.Story
-		bug   *KnownBug
-		judge func(*run.Story) *run.Result
-		want  ReplayStatus
-		says  string
+		scenario *run.LoadedScenario
+		bug      *KnownBug
+		judge    func(*run.LoadedScenario) *run.Result
+		want     ReplayStatus
+		says     string
 	}{
 		"a short sleep":             {savedWith(appliedUpdate), nil, sleeps(50 * time.Millisecond), FailsNearby, "passes, but this similar one fails: op: update Pod web-new #1 comes 1s late"},
 		"a long sleep":              {savedWith(appliedUpdate), nil, sleeps(10 * time.Second), FailsNearby, "30s late"},
@@ -169,12 +169,12 @@ func TestASleepIsNoFix(t *testing.T) {
 		"a built-in controller":     {builtIn, nil, sleeps(time.Second), Passes, ""},
 		"a finding without a fault": {savedWith(), nil, sleeps(0), Passes, ""},
 	} {
-		got := Search(c.judge(c.story), c.bug, c.judge)
+		got := Search(c.judge(c.scenario), c.bug, c.judge)
 		remark := strings.Join(got.Remarks(), "")
 		if got.Status() != c.want || !strings.Contains(remark, c.says) || (remark == "") != (c.says == "") {
 			t.Errorf("%s: want %d with %q, got %d with %q", name, c.want, c.says, got.Status(), remark)
 		}
-		if again := Search(c.judge(c.story), c.bug, c.judge); !slices.Equal(again.Remarks(), got.Remarks()) {
+		if again := Search(c.judge(c.scenario), c.bug, c.judge); !slices.Equal(again.Remarks(), got.Remarks()) {
 			t.Errorf("%s: two replays differ: %q and %q", name, got.Remarks(), again.Remarks())
 		}
 	}
@@ -190,7 +190,7 @@ var failsOtherCheck = scripted(func(r *run.Result, delays []time.Duration) {
 
 func TestASavedFaultMovesToARepetitionOfItsRequest(t *testing.T) {
 	second := engine.Point{Process: "op", Verb: "update", Kind: "Pod", Object: "web-new", N: 2}
-	judge := func(sc *run.Story) *run.Result {
+	judge := func(sc *run.LoadedScenario) *run.Result {
 		r := failsAfter("holds", 1, time.Hour)(sc)
 		if sc.Schedule[0].Point == second.String() {
 			r.Unapplied = nil
@@ -198,7 +198,7 @@ func TestASavedFaultMovesToARepetitionOfItsRequest(t *testing.T) {
 		}
 		return r
 	}
-	if got := Search(judge(savedWith(appliedUpdate)), nil, judge); !got.FailsNearby() || got.Run.Story.Schedule[0].Point != second.String() {
+	if got := Search(judge(savedWith(appliedUpdate)), nil, judge); !got.FailsNearby() || got.Run.Scenario.Schedule[0].Point != second.String() {
 		t.Errorf("want a failure at %s, got %q", second, got.Remarks())
 	}
 }
@@ -221,7 +221,7 @@ func TestAnEventThatOvertakesALongerDelayFailsNoCheck(t *testing.T) {
 		demand.Of.Event = "up"
 		sc.Expect = []check.Check{{Name: "holds", Demand: demand}}
 		judge := scripted(func(r *run.Result, delays []time.Duration) {
-			stepOf(r.Story.Schedule[0], r).At = delays[0]
+			stepOf(r.Scenario.Schedule[0], r).At = delays[0]
 			r.Events = []run.DoneEvent{{Index: 0}, {Index: 1, Step: len(r.Trace.Steps)}}
 			r.Trace.Steps = append(r.Trace.Steps, engine.Step{At: c.down})
 			r.Checks[0].OK = delays[0] < 30*time.Second
@@ -240,12 +240,12 @@ func TestAnOvertakenDelayIsHalvedUntilItFits(t *testing.T) {
 	sc.Timeline = []scenario.Event{{Name: "down"}}
 	sc.Expect = []check.Check{{Name: "holds", Demand: &check.Eventually{Within: time.Second}}}
 	judge := scripted(func(r *run.Result, delays []time.Duration) {
-		stepOf(r.Story.Schedule[0], r).At = delays[0]
+		stepOf(r.Scenario.Schedule[0], r).At = delays[0]
 		r.Events = []run.DoneEvent{{Step: len(r.Trace.Steps)}}
 		r.Trace.Steps = append(r.Trace.Steps, engine.Step{At: 20 * time.Second})
 		r.Checks[0].OK = delays[0] < 10*time.Second
 	})
-	if got := Search(judge(sc), nil, judge); !got.FailsNearby() || got.Run.Story.Schedule[0].Delay != 15*time.Second {
+	if got := Search(judge(sc), nil, judge); !got.FailsNearby() || got.Run.Scenario.Schedule[0].Delay != 15*time.Second {
 		t.Errorf("want a failure with a delay of 15s, got %q", got.Remarks())
 	}
 }

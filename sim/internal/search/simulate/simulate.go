@@ -12,7 +12,7 @@ import (
 
 // Case runs a case on a scenario. o holds what the case does not say, such as the programs. t is needed only to create
 // synctest bubbles.
-func Case(t *testing.T, scenario *run.Story, variant string, o simulator.Options, c loop.Case) *run.Result {
+func Case(t *testing.T, scenario *run.LoadedScenario, variant string, o simulator.Options, c loop.Case) *run.Result {
 	if c.Confirm {
 		return simulator.Judge(t, scenario, variant, Options(o, c))
 	}
@@ -27,8 +27,8 @@ func Options(o simulator.Options, c loop.Case) simulator.Options {
 }
 
 // Programs returns Case in the form that package faults needs.
-func Programs(t *testing.T) func(*run.Story, string, []run.RunnableController, run.Runner, loop.Case) *run.Result {
-	return func(scenario *run.Story, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result {
+func Programs(t *testing.T) func(*run.LoadedScenario, string, []run.RunnableController, run.Runner, loop.Case) *run.Result {
+	return func(scenario *run.LoadedScenario, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result {
 		return Case(t, scenario, variant, simulator.Options{Subjects: builtIn, Runner: programs}, c)
 	}
 }

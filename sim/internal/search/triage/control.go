@@ -42,7 +42,7 @@ func isRewind(f engine.Fault) bool {
 
 // NeedsTiming reports whether the named check of a scenario, which fails in the case c, passes in every control run. It returns
 // false if a control has no verdict, as after the deadline.
-func NeedsTiming(result func(loop.Case) *run.Result, c loop.Case, s *run.Story, name string) bool {
+func NeedsTiming(result func(loop.Case) *run.Result, c loop.Case, s *run.LoadedScenario, name string) bool {
 	if name == check.NoForbidden { // no timing changes what a role allows
 		return false
 	}
@@ -60,7 +60,7 @@ func NeedsTiming(result func(loop.Case) *run.Result, c loop.Case, s *run.Story, 
 			r := result(other)
 			if r.Status != run.Judged || slices.ContainsFunc(r.Failed(), func(failed string) bool {
 				// A loop may fail another check at another pace. A panic or an exit keeps any check from being evaluated.
-				isSameLoop := isLoop && IsUnrest(r.Story, failed)
+				isSameLoop := isLoop && IsUnrest(r.Scenario, failed)
 				return failed == name || isSameLoop || failed == check.NoPanic || failed == check.NoExit
 			}) {
 				return false

@@ -23,19 +23,19 @@ func Confirm(t *loop.T, c loop.Case, seen *run.Result) (_ *run.Result, confirmed
 // and thus cannot heal.
 func Examine(t *loop.T, c loop.Case, r *run.Result, name string, isState bool) (s loop.Study) {
 	c.Confirm, c.Stacks, c.ForReports = false, false, false
-	if isState && consequence.HealingApplies(r.Story, name) {
+	if isState && consequence.HealingApplies(r.Scenario, name) {
 		s.Healing = consequence.HealingOf(func(a run.Aftermath) *run.Result {
 			longer := c
 			longer.Aftermath = a
 			return t.One(longer).Result
 		}, name)
 	}
-	s.NeedsTiming = NeedsTiming(func(c loop.Case) *run.Result { return t.One(c).Result }, c, r.Story, name)
+	s.NeedsTiming = NeedsTiming(func(c loop.Case) *run.Result { return t.One(c).Result }, c, r.Scenario, name)
 	return s
 }
 
 // IsUnrest reports whether the named check of a scenario objects to an operator that never stops writing.
-func IsUnrest(s *run.Story, name string) bool {
+func IsUnrest(s *run.LoadedScenario, name string) bool {
 	return name == check.HotLoop || slices.ContainsFunc(s.Expect, func(c check.Check) bool {
 		switch c.Demand.(type) {
 		case *check.FlappingEnds, *check.LoopsEnd, *check.GrowthEnds:

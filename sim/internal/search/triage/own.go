@@ -19,7 +19,7 @@ import (
 func (t *Triage) collectOwn(v *loop.Violation, f *finding.Finding) error {
 	about, r := v.About, v.Run
 	for _, injected := range r.ExactSchedule() {
-		f.Story = append(f.Story, cause.DescribeFault(injected.Fault))
+		f.Narrative = append(f.Narrative, cause.DescribeFault(injected.Fault))
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}
 	scenario := about.Scenario
@@ -27,8 +27,8 @@ func (t *Triage) collectOwn(v *loop.Violation, f *finding.Finding) error {
 		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+id) { // otherwise this is another bug
 			f.ID, scenario = id, original
 		}
-		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(other run.OracleFailure) bool { return other.Check == f.Cause.Check }) {
-			f.Story = []string{strings.TrimSpace(r.Story.Description)}
+		if len(f.Narrative) == 0 && slices.ContainsFunc(r.Violations, func(other run.OracleFailure) bool { return other.Check == f.Cause.Check }) {
+			f.Narrative = []string{strings.TrimSpace(r.Scenario.Description)}
 		}
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}
 		t.Weigh(f, scenario, false)

@@ -178,7 +178,7 @@ func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 			f := &r.Findings[i]
 			runs := out.runsOf(ctx, f)
 			run := runs[0]
-			run.Scenario, run.Path, run.Controller, run.Variant, run.Schedule = whole.Scenario, whole.Path, whole.Controller, whole.Variant, f.Story
+			run.Scenario, run.Path, run.Controller, run.Variant, run.Schedule = whole.Scenario, whole.Path, whole.Controller, whole.Variant, f.Narrative
 			gate.Describe(&run.Result, r, f)
 			view := r.View(f)
 			run.Detail = strings.Join(slices.Concat([]string{view.Check}, f.Account.Effect, f.Account.Conduct), "\n")

@@ -92,7 +92,7 @@ func (l *SuiteCollector) replace(unfinished *racefile.RaceFile, race *races.Race
 	return f
 }
 
-// noteReplayedAdvice enters a replay of advice with the outcome nearby.Fails or nearby.Passes.
+// noteReplayedAdvice enters a replay of advice with the outcome similar.Fails or similar.Passes.
 func (l *SuiteCollector) noteReplayedAdvice(r replay.Replayed) {
 	race := r.Race
 	if r.Outcome == similar.Passes {

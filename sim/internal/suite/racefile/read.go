@@ -82,7 +82,7 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 		r.texts("args", (*[]string)(&f.Args)),
 		r.list(r.scalar("fakes", "the name of a fake, such as garbage-collector", func(name string) bool {
 			f.Fakes.Names = append(f.Fakes.Names, name)
-			return slices.Contains(cluster.Names(cluster.StandIns()), name)
+			return slices.Contains(cluster.Names(cluster.Fakes()), name)
 		})),
 		r.in.Bool("nodes", "adds the nodes and the storage class of a working cluster", &f.Fakes.HasObjects),
 		r.scalar("date", "a time of this century, such as 2026-05-01T12:00:00Z", func(date string) bool {

@@ -102,7 +102,7 @@ func controllers() []scenario.Topic {
 func fakes() []scenario.Topic {
 	var all []scenario.Topic
 	c := packs.Simulator().Catalog()
-	for _, name := range c.StandIns {
+	for _, name := range c.Fakes {
 		process := cmp.Or(c.Processes[name], name)
 		can := "cannot"
 		if slices.Contains(c.Killable, process) {

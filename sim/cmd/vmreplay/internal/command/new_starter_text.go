@@ -77,7 +77,7 @@ func (d *draft) render(name string) ([]byte, error) {
 // catalog returns the kinds that the scenario will have.
 func (d *draft) catalog() (scenario.Catalog, error) {
 	if d.attempt.Result != nil {
-		return d.attempt.Result.Story.Simulator().Catalog(), nil
+		return d.attempt.Result.Scenario.Simulator().Catalog(), nil
 	}
 	return packs.Simulator().Catalog().With([]string{filepath.Join(d.Scratch.Dir, history.CRDFile)})
 }

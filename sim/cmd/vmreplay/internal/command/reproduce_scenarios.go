@@ -31,7 +31,7 @@ func ReproduceFromScenarios(ctx context.Context, session *explore.Session, paths
 	}
 	var fakes []string
 	for _, start := range starts {
-		fakes = append(fakes, start.Scenario.Given.StandIns...)
+		fakes = append(fakes, start.Scenario.Given.Fakes...)
 	}
 	source.FakeLogs = pipeline.FakeLogs(fakes)
 	goal, err := directed.NewGoal(r, source)

@@ -33,7 +33,7 @@ type ScenarioWatcher struct {
 
 	cache     map[string]cachedRuns // by scenario file
 	broken    bool                  // the page shows an error
-	scenarios []*run.Story
+	scenarios []*run.LoadedScenario
 	sources   []string // the modules of the real programs
 	board     board
 }
@@ -94,7 +94,7 @@ func (w *ScenarioWatcher) replay(ctx context.Context) error {
 		w.sources = append(w.sources, actor.Module())
 	}
 	cache := map[string]cachedRuns{}
-	var scenarios []*run.Story
+	var scenarios []*run.LoadedScenario
 	var all []page.Run
 	fresh := 0
 	patches := snapshot(w.patches())

@@ -110,7 +110,7 @@ func stamp(name string) string {
 }
 
 // fingerprint hashes a scenario's file, the objects of its fixtures, and its CRDs.
-func fingerprint(sc *run.Story) string {
+func fingerprint(sc *run.LoadedScenario) string {
 	h := sha256.New()
 	if text, err := os.ReadFile(sc.Pos.File); err == nil {
 		h.Write(text)

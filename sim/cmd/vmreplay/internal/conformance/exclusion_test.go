@@ -23,11 +23,11 @@ const (
 // exclusionReason returns why a scenario cannot run on a real server, or "" if it can. Withholding
 // or delaying an informer's events, or injecting a fault, forces an order of events that a real
 // server does not guarantee.
-func exclusionReason(scenario *run.Story) string {
+func exclusionReason(scenario *run.LoadedScenario) string {
 	if len(scenario.Informers) > 0 || len(scenario.Schedule) > 0 {
 		return excludedForced
 	}
-	if slices.Contains(scenario.Given.StandIns, garbage.StandIn.Name) {
+	if slices.Contains(scenario.Given.Fakes, garbage.Fake.Name) {
 		return excludedGC
 	}
 	return ""
@@ -81,9 +81,9 @@ const tail = 5 * time.Second
 // lengthOf returns how long a scenario must run in real time, given its simulated run. Only reads
 // follow the last write, so the run ends early unless a check counts requests.
 func lengthOf(r *sim.Result) time.Duration {
-	for i := range r.Story.Expect {
-		if countsRequests(&r.Story.Expect[i]) {
-			return r.Story.Until
+	for i := range r.Scenario.Expect {
+		if countsRequests(&r.Scenario.Expect[i]) {
+			return r.Scenario.Until
 		}
 	}
 	last := time.Duration(0)
@@ -93,7 +93,7 @@ func lengthOf(r *sim.Result) time.Duration {
 			last = s.At
 		}
 	}
-	return min(r.Story.Until, last+tail)
+	return min(r.Scenario.Until, last+tail)
 }
 
 // writes are the verbs of mutating requests.

@@ -42,7 +42,7 @@ func startLive(h *liveHost, name string, args []string) *liveProcess {
 	p := &liveProcess{host: h, name: name, done: make(chan struct{})}
 	p.ctx, p.cancel = context.WithCancel(h.api.ctx)
 	var wait time.Duration
-	for _, replicas := range h.world.Story.Replicas() {
+	for _, replicas := range h.world.Scenario.Replicas() {
 		if i := slices.Index(replicas, name); i > 0 && !restarted {
 			wait = time.Duration(i) * headStart
 		}

@@ -41,7 +41,7 @@ const jitter = 100 * time.Millisecond
 
 // runLive runs a scenario on a real server for the given length of time. It assumes that nothing
 // happens between then and the end of the scenario.
-func runLive(ctx context.Context, p *controlPlane, scenario *run.Story, variant string, length time.Duration) (*sim.Result, error) {
+func runLive(ctx context.Context, p *controlPlane, scenario *run.LoadedScenario, variant string, length time.Duration) (*sim.Result, error) {
 	from, err := p.clear(ctx)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (h *liveHost) loop(ctx context.Context, start time.Time, length time.Durati
 	for {
 		now := time.Since(start)
 		if now >= length {
-			h.world.Engine.Finish(h.world.Story.Until)
+			h.world.Engine.Finish(h.world.Scenario.Until)
 			return h.failure()
 		}
 		turn := h.turn(now, nil)

@@ -95,7 +95,7 @@ func TestExclusions(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			scenarios := append(builtinScenarios(t, "kube-ovn"), builtinScenarios(t, "deckhouse")...)
-			i := slices.IndexFunc(scenarios, func(s *run.Story) bool { return s.Metadata.Name == c.scenario })
+			i := slices.IndexFunc(scenarios, func(s *run.LoadedScenario) bool { return s.Metadata.Name == c.scenario })
 			found := exclusionReason(scenarios[i])
 			if found == "" && namedRun(t, scenarios[i].Type()+"/"+c.scenario+"/"+c.variant).isTimingSensitive(t) {
 				found = excludedTiming

@@ -28,22 +28,22 @@ var sampleRuns = []string{
 func inSample(p *scenarioRun) bool { return slices.Contains(sampleRuns, p.name()) }
 
 // builtinScenarios returns the built-in scenarios of a controller.
-func builtinScenarios(tb testing.TB, controller string) []*run.Story {
+func builtinScenarios(tb testing.TB, controller string) []*run.LoadedScenario {
 	tb.Helper()
 	loaded, err := loadBuiltin()
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return slices.DeleteFunc(slices.Clone(loaded), func(s *run.Story) bool { return s.Type() != controller })
+	return slices.DeleteFunc(slices.Clone(loaded), func(s *run.LoadedScenario) bool { return s.Type() != controller })
 }
 
 // loadBuiltin compiles the built-in scenarios once, because that takes most of a second.
-var loadBuiltin = sync.OnceValues(func() ([]*run.Story, error) { return packs.Simulator().Load() })
+var loadBuiltin = sync.OnceValues(func() ([]*run.LoadedScenario, error) { return packs.Simulator().Load() })
 
 // A scenarioRun is one scenario under one variant (version of the controller), to be run on a real
 // server.
 type scenarioRun struct {
-	scenario  *run.Story
+	scenario  *run.LoadedScenario
 	variant   string
 	primary   bool // the variant is the unpatched controller or our own fix
 	simulated *sim.Result

@@ -137,7 +137,7 @@ func (w *workload) filled(tb testing.TB, lines string, offset time.Duration) (al
 
 // workloadScenario returns one scenario for several cases. The argument "apart" is the interval
 // between their starts.
-func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *run.Story {
+func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *run.LoadedScenario {
 	tb.Helper()
 	_, objects := cluster.Working()
 	given := map[string]any{"fakes": fakes, "objects": objects}

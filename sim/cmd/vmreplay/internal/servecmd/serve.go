@@ -157,7 +157,7 @@ func (f *serveFlags) cluster() (*simulator.Live, error) {
 }
 
 // loadScenario returns the scenario whose cluster is served.
-func (f *serveFlags) loadScenario() (*run.Story, error) {
+func (f *serveFlags) loadScenario() (*run.LoadedScenario, error) {
 	m, err := f.source.Simulator()
 	if err != nil {
 		return nil, err
@@ -183,7 +183,7 @@ func (f *serveFlags) loadScenario() (*run.Story, error) {
 // defaultCluster returns a scenario with the nodes and system components of a new cluster.
 func defaultCluster() *scenario.Scenario {
 	fakes, objects := cluster.Working()
-	s := &scenario.Scenario{Given: scenario.Given{StandIns: fakes}}
+	s := &scenario.Scenario{Given: scenario.Given{Fakes: fakes}}
 	for _, content := range objects {
 		s.Given.Objects = append(s.Given.Objects, scenario.Object{Content: content})
 	}

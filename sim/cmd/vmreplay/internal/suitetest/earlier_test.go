@@ -52,14 +52,14 @@ func TestWhatHasRunBeforeATestIsVaried(t *testing.T) {
 	found := expectPlanted(t, versions, "echo: controller", "text: test")
 	expectPlantedNotes(t, versions, "excused: near")
 	const trigger = "the resource version gains a digit"
-	if story := found["text"].Story; len(story) != 1 || !strings.Contains(story[0], trigger) {
-		t.Errorf("want only the trigger %q, got %q", trigger, story)
+	if loaded := found["text"].Narrative; len(loaded) != 1 || !strings.Contains(loaded[0], trigger) {
+		t.Errorf("want only the trigger %q, got %q", trigger, loaded)
 	}
 
 	leftovers := searchEarlierTwice(t, exitFailed, "FIXED=", "-test.run=NameIsReused", "--budget=12")
 	leftover := expectPlanted(t, leftovers, "leftover: test")["leftover"]
-	if want := `"TestHeldNoteIsDeleted" runs first`; leftover.Story[0] != want {
-		t.Errorf("want the trigger %q, got %q", want, leftover.Story)
+	if want := `"TestHeldNoteIsDeleted" runs first`; leftover.Narrative[0] != want {
+		t.Errorf("want the trigger %q, got %q", want, leftover.Narrative)
 	}
 
 	versions.Findings = append(versions.Findings, leftover)

@@ -167,8 +167,8 @@ func TestRacesInTestsOfEveryShape(t *testing.T) {
 	found := expectPlanted(t, r, "order: test", "ordered: test", "subtest: test", "text: test")
 	expectReleasedIDs(t, "shapes of tests", idsOf(r))
 	for name, predecessor := range map[string]string{"order": "leaves an object behind", "ordered": "prepares"} {
-		if story := strings.Join(found[name].Story, "\n"); strings.Count(story, "runs first") != 1 || !strings.Contains(story, predecessor) {
-			t.Errorf("%s: want only the spec that %s to run first, got\n%s", name, predecessor, story)
+		if loaded := strings.Join(found[name].Narrative, "\n"); strings.Count(loaded, "runs first") != 1 || !strings.Contains(loaded, predecessor) {
+			t.Errorf("%s: want only the spec that %s to run first, got\n%s", name, predecessor, loaded)
 		}
 	}
 	// The suite's own output is that of go test, so only what follows it is free of escapes.

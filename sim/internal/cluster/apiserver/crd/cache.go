@@ -81,7 +81,7 @@ func readCache(text []byte) (all []loadedCRD, known bool) {
 
 // cachedResources holds the kinds that were read from cache files. Every scenario loads its CRDs again, and
 // the runs of all of them share a kind's compiled schema and the results of its rules.
-var cachedResources sync.Map // recent.Hash of the complete CRD -> kind.Resource
+var cachedResources sync.Map // memo.Hash of the complete CRD -> kind.Resource
 
 func cachedResource(outline *definition, whole []byte) (kind.Resource, error) {
 	key := memo.Text(whole)

@@ -92,7 +92,7 @@ func (q *inquiry) is(oracles ...string) bool {
 	return q.violation != nil && slices.Contains(oracles, q.violation.Oracle)
 }
 
-func (q *inquiry) isUnrest() bool { return triage.IsUnrest(q.Run.Story, q.Check) }
+func (q *inquiry) isUnrest() bool { return triage.IsUnrest(q.Run.Scenario, q.Check) }
 
 // isLeftOver reports whether an object stays after its owner has been deleted.
 func (q *inquiry) isLeftOver() bool {

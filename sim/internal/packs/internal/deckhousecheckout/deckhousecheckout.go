@@ -38,17 +38,17 @@ func Profiles() []*operator.Profile {
 func profile(s storage) *operator.Profile {
 	marks := []string{module + "cmd/virtualization-controller/main.go", module + "pkg/controller/vm/vm_controller.go"}
 	return &operator.Profile{
-		Product:   "Deckhouse Virtualization",
-		Marks:     append(marks, s.marks...),
-		Program:   module + "cmd/virtualization-controller",
-		Args:      []string{"--leader-election=false"},
-		Variables: map[string]string{"DVCR_TOKEN_PRIVATE_KEY": tokenKey()},
-		Alone:     true, // the others import and store images
-		Fakes:     "KubeVirt",
-		StandIns:  []string{"virt-controller", "virt-handler"},
-		Cluster:   func(string) string { return strings.Join([]string{s.crds, cluster, s.storageProfile}, "---\n") },
-		Samples:   samples,
-		Scenarios: sync.OnceValue(func() []operator.ProfileScenario { return realScenarios(s) }),
+		Product:      "Deckhouse Virtualization",
+		Marks:        append(marks, s.marks...),
+		Program:      module + "cmd/virtualization-controller",
+		Args:         []string{"--leader-election=false"},
+		Variables:    map[string]string{"DVCR_TOKEN_PRIVATE_KEY": tokenKey()},
+		Alone:        true, // the others import and store images
+		Fakes:        "KubeVirt",
+		ClusterFakes: []string{"virt-controller", "virt-handler"},
+		Cluster:      func(string) string { return strings.Join([]string{s.crds, cluster, s.storageProfile}, "---\n") },
+		Samples:      samples,
+		Scenarios:    sync.OnceValue(func() []operator.ProfileScenario { return realScenarios(s) }),
 		Neighbour: operator.NeighbourRole{
 			Name: "deckhouse", Plays: "deckhouse", Process: "virtualization-controller", Singletons: []string{"KubeVirt"},
 			StartUp: startUp, Replacements: append(models()[0].Replacements, s.replacements...), Fakes: []string{"volumes"},

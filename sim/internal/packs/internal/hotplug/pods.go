@@ -69,7 +69,7 @@ func IsReady(pod *facts.Pod) bool {
 
 // CreatePod returns the write that creates an attachment pod for a launcher. The migration is nil unless the launcher is
 // the target of that migration.
-func CreatePod(s *fakekit.StandIn, owner *facts.Pod, volumes VolumeClaims, migration *facts.Migration) fakekit.Write {
+func CreatePod(s *fakekit.Fake, owner *facts.Pod, volumes VolumeClaims, migration *facts.Migration) fakekit.Write {
 	metadata := map[string]any{
 		"generateName":    podPrefix,
 		"namespace":       owner.Ref.Namespace,

@@ -18,17 +18,17 @@ var (
 // Profile returns what the pack knows about a checkout of KubeVirt.
 func Profile() *operator.Profile {
 	return &operator.Profile{
-		Product:   "KubeVirt",
-		Marks:     []string{"cmd/virt-controller/virt-controller.go", "pkg/virt-controller/watch/application.go"},
-		Program:   "cmd/virt-controller",
-		Kinds:     kinds,
-		Namespace: "kubevirt",
-		Fakes:     "virt-handler and virt-api",
-		StandIns:  []string{"virt-handler"},
-		Cluster:   cluster,
-		Samples:   samples,
-		Scenarios: sync.OnceValue(scenarios),
-		Neighbour: operator.NeighbourRole{Name: "kubevirt", Plays: "virt-controller", Singletons: []string{"KubeVirt"}},
+		Product:      "KubeVirt",
+		Marks:        []string{"cmd/virt-controller/virt-controller.go", "pkg/virt-controller/watch/application.go"},
+		Program:      "cmd/virt-controller",
+		Kinds:        kinds,
+		Namespace:    "kubevirt",
+		Fakes:        "virt-handler and virt-api",
+		ClusterFakes: []string{"virt-handler"},
+		Cluster:      cluster,
+		Samples:      samples,
+		Scenarios:    sync.OnceValue(scenarios),
+		Neighbour:    operator.NeighbourRole{Name: "kubevirt", Plays: "virt-controller", Singletons: []string{"KubeVirt"}},
 	}
 }
 

@@ -29,8 +29,8 @@ const (
 	byWorkload = "workload"
 )
 
-// StandIn defines the fake for use in scenarios.
-var StandIn = fakekit.Define(fakekit.Definition{
+// Fake defines the fake for use in scenarios.
+var Fake = fakekit.Define(fakekit.Definition{
 	Name: Name, Process: Name, Stage: fakekit.Network,
 	Logs: slices.Concat(noAddressLog("default/pod", defaultProvider), noRouteLog("default/pod", defaultProvider)),
 }, struct{}{}, start)
@@ -52,21 +52,21 @@ func workloadOf(p *fakekit.Pod) string {
 }
 
 type servers struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	pods      *fakekit.View[fakekit.Pod]
 	addresses *fakekit.View[address]
 	done      map[[2]string]bool // by the UIDs of the pod and the IP, because a pod is set up once
 }
 
 func start(site *fakekit.Site, _ struct{}) (_ fakekit.Process, err error) {
-	s := &servers{StandIn: fakekit.New(site.Host, Name), done: map[[2]string]bool{}}
-	s.addresses, err = fakekit.Watch(s.StandIn, ipKind, apiserver.WatchOptions{}, readAddress, func(ev fakekit.Event[address]) {
+	s := &servers{Fake: fakekit.New(site.Host, Name), done: map[[2]string]bool{}}
+	s.addresses, err = fakekit.Watch(s.Fake, ipKind, apiserver.WatchOptions{}, readAddress, func(ev fakekit.Event[address]) {
 		s.setUp(cmp.Or(ev.New, ev.Old).workload)
 	})
 	if err != nil {
 		return s, nil //nolint:nilerr // without the kind IP, no controller allocates addresses
 	}
-	s.pods, err = fakekit.Watch(s.StandIn, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, func(ev fakekit.Event[fakekit.Pod]) {
+	s.pods, err = fakekit.Watch(s.Fake, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, func(ev fakekit.Event[fakekit.Pod]) {
 		s.setUp(workloadOf(cmp.Or(ev.New, ev.Old)))
 	})
 	if err != nil {

@@ -3,5 +3,5 @@
 // objects would take most of a run's time.
 //
 // It also defines the labels, annotations and finalizers that KubeVirt's components share. It uses
-// the helpers of package standin and depends on no fake component.
+// the helpers of package fakekit and depends on no fake component.
 package facts

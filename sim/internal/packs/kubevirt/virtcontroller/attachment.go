@@ -24,7 +24,7 @@ func (p *reconciliation) lacksAttachment() bool {
 
 // createAttachment brings the VMI's hot-plugged volumes to the target node (kubevirt.md#migration-with-hot-plugged-volumes).
 func (p *reconciliation) createAttachment() {
-	p.createPod(hotplug.CreatePod(p.StandIn, p.target, hotplug.Wanted(p.vmi), p.m))
+	p.createPod(hotplug.CreatePod(p.Fake, p.target, hotplug.Wanted(p.vmi), p.m))
 }
 
 // targetHasVolumes reports whether the hot-plugged volumes, if there are any, are available on the target node.

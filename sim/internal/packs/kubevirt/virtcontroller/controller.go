@@ -47,7 +47,7 @@ type Controller struct {
 // New starts a controller.
 func New(h fakekit.Host, o Options) (*Controller, error) {
 	c := &Controller{
-		Cache:     &cache.Cache{StandIn: fakekit.New(h, ProcessName), Options: o},
+		Cache:     &cache.Cache{Fake: fakekit.New(h, ProcessName), Options: o},
 		creations: fakekit.Expectations{}, handedOff: map[string]bool{},
 	}
 	c.queue = c.NewQueue(fakekit.QueueOptions{Kind: facts.KindMigration, Latency: o.Latency, Workers: migrationWorkers}, c.reconcile)
@@ -85,8 +85,8 @@ func (c *Controller) podChanged(ev fakekit.Event[facts.Pod]) {
 	c.instances.PodChanged(ev)
 }
 
-// StandIn defines the fake virt-controller for use in scenarios.
-var StandIn = fakekit.Define(fakekit.Definition{Name: "virt-controller", Process: ProcessName, Stage: fakekit.ControlPlane},
+// Fake defines the fake virt-controller for use in scenarios.
+var Fake = fakekit.Define(fakekit.Definition{Name: "virt-controller", Process: ProcessName, Stage: fakekit.ControlPlane},
 	Options{Latency: DefaultLatency, PerCluster: DefaultPerCluster, PerNode: DefaultPerNode},
 	func(s *fakekit.Site, o Options) (fakekit.Process, error) { return New(s.Host, o) },
 )

@@ -10,5 +10,5 @@
 // storage, decentralized migrations, migration policies, queue priorities or the queue's overall
 // rate limit.
 //
-// The package depends on standin, facts, hotplug and its own subpackages, and on no other fake component.
+// The package depends on fakekit, facts, hotplug and its own subpackages, and on no other fake component.
 package virtcontroller

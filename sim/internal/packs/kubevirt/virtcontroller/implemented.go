@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
-var _ = implemented.ByFake(StandIn.Name,
+var _ = implemented.ByFake(Fake.Name,
 	implemented.Subtree{Kind: facts.KindVM, At: "spec", Fields: implemented.FieldSet{
 		Honoured: []string{"running", "template"},
 		Values: map[string][]string{"runStrategy": {

@@ -43,7 +43,7 @@ func (p *reconciliation) syncTargetPod() {
 	if p.vmi.Phase != facts.PhaseRunning {
 		return
 	}
-	p.createPod(p.targetPod(source).Create(p.StandIn))
+	p.createPod(p.targetPod(source).Create(p.Fake))
 }
 
 // livePods counts the VMI's pods that have not terminated.

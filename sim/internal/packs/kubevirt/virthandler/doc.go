@@ -4,6 +4,6 @@
 // (kubevirt.md#transfer-of-the-domain).
 //
 // Domains (libvirt, QEMU) are simulated by timers, and actions inside the guest by an annotation
-// (facts.AnnotationGuest). The package depends on standin, facts and hotplug, and accesses the pods that run
+// (facts.AnnotationGuest). The package depends on fakekit, facts and hotplug, and accesses the pods that run
 // domains through the Launchers interface.
 package virthandler

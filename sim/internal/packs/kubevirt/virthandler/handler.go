@@ -54,7 +54,7 @@ type Options struct {
 
 // A Handler simulates the virt-handlers of all nodes.
 type Handler struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	o     Options
 	vmis  *fakekit.View[facts.VMI]
 	nodes *fakekit.View[corev1.Node]
@@ -68,17 +68,17 @@ type Handler struct {
 
 // New starts the virt-handlers.
 func New(h fakekit.Host, o Options) (*Handler, error) {
-	v := &Handler{StandIn: fakekit.New(h, ProcessName), o: o, jobs: map[string]*job{}, domains: map[string]*domain{}, finalPhases: map[string]string{}}
+	v := &Handler{Fake: fakekit.New(h, ProcessName), o: o, jobs: map[string]*job{}, domains: map[string]*domain{}, finalPhases: map[string]string{}}
 	v.queue = v.NewQueue(fakekit.QueueOptions{Kind: facts.KindVMI, Latency: o.Latency}, v.reconcile)
 	if o.Launchers != nil {
 		o.Launchers.OnExit(v.launcherExited)
 	}
 	var err error
-	v.nodes, err = fakekit.Watch(v.StandIn, fakekit.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], v.nodeChanged)
+	v.nodes, err = fakekit.Watch(v.Fake, fakekit.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], v.nodeChanged)
 	if err != nil {
 		return nil, err
 	}
-	v.vmis, err = fakekit.Watch(v.StandIn, facts.KindVMI, apiserver.WatchOptions{}, facts.ReadVMI, func(ev fakekit.Event[facts.VMI]) {
+	v.vmis, err = fakekit.Watch(v.Fake, facts.KindVMI, apiserver.WatchOptions{}, facts.ReadVMI, func(ev fakekit.Event[facts.VMI]) {
 		if ev.New == nil {
 			v.forget(ev.Key)
 			return

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
-var _ = implemented.ByFake(StandIn.Name,
+var _ = implemented.ByFake(Fake.Name,
 	implemented.Subtree{Kind: facts.KindVM, At: "spec.template.spec", Fields: instanceFields, AtCreation: []string{"networks"}},
 	implemented.Subtree{Kind: facts.KindVMI, At: "spec", Fields: instanceFields, AtCreation: []string{"networks"}},
 )

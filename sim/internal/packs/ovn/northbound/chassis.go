@@ -20,7 +20,7 @@ const ProcessName = "ovn-controller"
 // set, the current chassis keeps the port while the interface stays plugged there, and other
 // chassis wait.
 type Chassis struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	ports   *fakekit.View[Port]
 	plugged map[string][]string // port name -> chassis, in the order they were plugged
 	claims  map[string]bool     // ports for which a write of the claiming chassis is in flight
@@ -30,11 +30,11 @@ type Chassis struct {
 // NewChassis starts the ovn-controllers.
 func NewChassis(h fakekit.Host) (*Chassis, error) {
 	c := &Chassis{
-		StandIn: fakekit.New(h, ProcessName),
+		Fake:    fakekit.New(h, ProcessName),
 		plugged: map[string][]string{}, claims: map[string]bool{},
 	}
 	var err error
-	c.ports, err = fakekit.Watch(c.StandIn, Kind, apiserver.WatchOptions{}, readPort, c.portChanged)
+	c.ports, err = fakekit.Watch(c.Fake, Kind, apiserver.WatchOptions{}, readPort, c.portChanged)
 	if err != nil {
 		return nil, err
 	}
@@ -144,8 +144,8 @@ type options struct {
 	GatesReadiness bool `setting:"network.gatesReadiness" about:"whether a VM's pod waits for its OVN port before it becomes ready; false models a secondary interface"`
 }
 
-// StandIn defines the fake ovn-controllers for use in scenarios.
-var StandIn = fakekit.Define(
+// Fake defines the fake ovn-controllers for use in scenarios.
+var Fake = fakekit.Define(
 	fakekit.Definition{Name: "ovn", Process: ProcessName, Stage: fakekit.Network, Logs: network{}.TimeoutLog("default/pod", "port", time.Minute)},
 	options{GatesReadiness: true},
 	func(s *fakekit.Site, o options) (fakekit.Process, error) {

@@ -6,5 +6,5 @@
 // serves the calls of a network controller. Chassis simulates the ovn-controllers, which claim
 // ports on their nodes; the kubelet's CNI ADD waits for them.
 //
-// The package builds on package standin and does not depend on any other fake component.
+// The package builds on package fakekit and does not depend on any other fake component.
 package northbound

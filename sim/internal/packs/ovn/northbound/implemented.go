@@ -14,7 +14,7 @@ var _ = implemented.BySystem(System, implemented.SupportStatement{
 })
 
 // Which columns of a port count depends on the database, so the fake states none.
-var _ = implemented.ByFake(StandIn.Name)
+var _ = implemented.ByFake(Fake.Name)
 
 func (t setTable) rows() implemented.Subtree {
 	return implemented.Subtree{Kind: t.kind, Fields: implemented.FieldSet{Honoured: []string{t.column}, Data: rowName}}

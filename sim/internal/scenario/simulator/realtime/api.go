@@ -77,7 +77,7 @@ func (a *ServerAPI) Observe(f func(engine.Change)) {
 	a.observers = append(a.observers, f)
 }
 
-// List implements standin.API.
+// List implements fakekit.API.
 func (a *ServerAPI) List(kind, namespace string) []*apiserver.Object {
 	if a.Kinds.Internal(kind) {
 		return a.Memory.List(kind, namespace)

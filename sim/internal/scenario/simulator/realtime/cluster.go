@@ -30,7 +30,7 @@ type RealProgram struct {
 // Config holds what all runs of one scenario share.
 type Config struct {
 	Assets   Binaries
-	Story    *run.Story
+	Scenario *run.LoadedScenario
 	Programs map[string]*RealProgram // by process name
 	// Kinds are the custom kinds whose CRDs are installed.
 	Kinds []string
@@ -108,8 +108,8 @@ func (c *Cluster) Prefetch() {
 	if c.next != nil {
 		return
 	}
-	o := StartOptions{Tunnel: c.tunnel.address(), PodCertificate: c.certificate, ServiceAccounts: simulator.ChecksServiceAccounts(c.Story)}
-	if rbac := c.Story.Given.RBAC; rbac.Enforced() && rbac.OwnerReferences != nil && *rbac.OwnerReferences {
+	o := StartOptions{Tunnel: c.tunnel.address(), PodCertificate: c.certificate, ServiceAccounts: simulator.ChecksServiceAccounts(c.Scenario)}
+	if rbac := c.Scenario.Given.RBAC; rbac.Enforced() && rbac.OwnerReferences != nil && *rbac.OwnerReferences {
 		o.Admission = []string{"OwnerReferencesPermissionEnforcement"}
 	}
 	next := make(chan started, 1)
@@ -157,7 +157,7 @@ func (c *Cluster) runOnce(newEngine func(time.Time) protocol.Engine, o *bubble.O
 
 // connect returns the API of a run, with the CRDs installed.
 func (r *realRun) connect() *ServerAPI {
-	resources := r.cluster.Story.Simulator().Resources()
+	resources := r.cluster.Scenario.Simulator().Resources()
 	kinds := KindsOf(resources)
 	maps.DeleteFunc(kinds, func(key string, _ apiserver.Resource) bool { return slices.Contains(bookkeeping, key) })
 	r.api = NewServerAPI(r.ctx, ServerConfig{

@@ -94,7 +94,7 @@ func (p *process) arrivalOf(req *http.Request) (a protocol.Arrival, err error) {
 
 // user returns the user whose permissions the process has, or "" for the administrator.
 func (p *process) user() string {
-	rbac, program := p.run.cluster.Story.Given.RBAC, p.run.cluster.Programs[p.name]
+	rbac, program := p.run.cluster.Scenario.Given.RBAC, p.run.cluster.Programs[p.name]
 	switch {
 	case program == nil || !rbac.Enforced() || slices.Contains(rbac.Exempt, p.name):
 		return ""

@@ -17,7 +17,7 @@ import (
 
 const jsonType = "application/json"
 
-// Get implements standin.API.
+// Get implements fakekit.API.
 func (a *ServerAPI) Get(ref engine.Ref) (*apiserver.Object, error) {
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Get(ref)
@@ -25,14 +25,14 @@ func (a *ServerAPI) Get(ref engine.Ref) (*apiserver.Object, error) {
 	return a.request(http.MethodGet, a.Kinds.Path(ref, ""), "", nil)
 }
 
-// Create implements standin.API.
+// Create implements fakekit.API.
 func (a *ServerAPI) Create(content map[string]any) (*apiserver.Object, error) {
 	ref := a.Kinds.RefOf(content)
 	ref.Name = ""
 	return a.send(http.MethodPost, a.Kinds.Path(ref, ""), content)
 }
 
-// Update implements standin.API.
+// Update implements fakekit.API.
 func (a *ServerAPI) Update(content map[string]any, subresource string) (*apiserver.Object, error) {
 	ref := a.Kinds.RefOf(content)
 	if a.Kinds.Internal(ref.Kind) {
@@ -41,7 +41,7 @@ func (a *ServerAPI) Update(content map[string]any, subresource string) (*apiserv
 	return a.send(http.MethodPut, a.Kinds.Path(ref, subresource), content)
 }
 
-// Patch implements standin.API.
+// Patch implements fakekit.API.
 func (a *ServerAPI) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresource string) (*apiserver.Object, error) {
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Patch(ref, pt, data, subresource)
@@ -49,7 +49,7 @@ func (a *ServerAPI) Patch(ref engine.Ref, pt types.PatchType, data []byte, subre
 	return a.request(http.MethodPatch, a.Kinds.Path(ref, subresource), string(pt), a.uids.inPatch(data))
 }
 
-// Delete implements standin.API.
+// Delete implements fakekit.API.
 func (a *ServerAPI) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Delete(ref, opts)
@@ -63,7 +63,7 @@ func (a *ServerAPI) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 	return err
 }
 
-// Bind implements standin.API.
+// Bind implements fakekit.API.
 func (a *ServerAPI) Bind(pod engine.Ref, node string) error {
 	return a.post(pod, "binding", map[string]any{
 		"apiVersion": "v1", "kind": "Binding", "metadata": namesOf(pod),

@@ -159,7 +159,7 @@ func (r *realRun) cpuTime() (used time.Duration) {
 
 // allow grants the permissions that the scenario adds to those of every process.
 func (r *realRun) allow() error {
-	rbac := r.cluster.Story.Given.RBAC
+	rbac := r.cluster.Scenario.Given.RBAC
 	if !rbac.Enforced() || len(rbac.Allow) == 0 {
 		return nil
 	}

@@ -30,7 +30,7 @@ type watch struct {
 	ended func(sink func(engine.Event), why error)
 }
 
-// Watch implements standin.API. The watch streams the current state and then every change.
+// Watch implements fakekit.API. The watch streams the current state and then every change.
 func (a *ServerAPI) Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error) {
 	if a.Kinds.Internal(kind) {
 		return a.Memory.Watch(kind, o)

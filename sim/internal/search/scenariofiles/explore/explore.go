@@ -248,7 +248,7 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 func (s *Session) Query(start *Seed, o faults.Options) *faults.Query {
 	o.Fixtures = fixtures.FS
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, AwaitsRetries: s.AwaitsRetries, Tree: start.Tree},
+		Setting:  faults.Setting{Scenario: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, AwaitsRetries: s.AwaitsRetries, Tree: start.Tree},
 		Simulate: simulate.Programs(s.T), Options: o, For: s.For,
 		Workers: faults.Workers{Jobs: s.Jobs, Command: s.workerCommand, WriteCoverage: s.Coverage != "", Warnings: s.Selection.Trees.Warnings},
 	}

@@ -13,18 +13,18 @@ import (
 // findings describes each check that fails in a scenario as it is written. It repeats the run with call
 // stacks, to find the source lines.
 func (t *ScenarioTest) findings(r *run.Result) (all []*render.Description) {
-	failure := cause.TracedFailure{Run: simulator.Run(t.T, r.Story, checkout.None, simulator.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
+	failure := cause.TracedFailure{Run: simulator.Run(t.T, r.Scenario, checkout.None, simulator.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
 	failure.Source = cause.SourceIn(moduleFolder())
 	for _, injected := range r.ExactSchedule() {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
-	about := finding.Report{Scenario: r.Story.Metadata.Name, Variant: checkout.None, Module: moduleFolder()}
+	about := finding.Report{Scenario: r.Scenario.Metadata.Name, Variant: checkout.None, Module: moduleFolder()}
 	for i := range r.Checks {
 		c := &r.Checks[i]
 		if c.OK {
 			continue
 		}
-		e := &finding.Evidence{Run: r, Check: c, Replay: t.replayCommand(r.Story.Pos.File)}
+		e := &finding.Evidence{Run: r, Check: c, Replay: t.replayCommand(r.Scenario.Pos.File)}
 		if failure.Check = c; failure.Run.Status == run.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
 			e.Diagnosis = new(cause.Diagnose(failure))
 		}

@@ -89,7 +89,7 @@ func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 	}
 	r := simulator.Judge(t.T, s, checkout.None, o)
 	printed.printTo(t.Log)
-	replayed := similar.Search(r, nil, func(similar *run.Story) *run.Result { return simulator.Judge(t.T, similar, checkout.None, o) })
+	replayed := similar.Search(r, nil, func(similar *run.LoadedScenario) *run.Result { return simulator.Judge(t.T, similar, checkout.None, o) })
 	for _, remark := range replayed.Remarks() {
 		fmt.Fprintln(t.Log, remark)
 	}
@@ -117,14 +117,14 @@ func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (t *ScenarioTest) Serve(in io.Reader, out io.Writer) error {
-	return faults.Serve(simulate.Programs(t.T), in, out, func(task *faults.Assignment) (*run.Story, *faults.Tree, error) {
+	return faults.Serve(simulate.Programs(t.T), in, out, func(task *faults.Assignment) (*run.LoadedScenario, *faults.Tree, error) {
 		s, err := t.open(task.Path)
 		return s, t.tree(), err
 	})
 }
 
 // open loads a scenario and assigns its controllers of type tree to the test binary.
-func (t *ScenarioTest) open(path string) (*run.Story, error) {
+func (t *ScenarioTest) open(path string) (*run.LoadedScenario, error) {
 	scenarios, err := new(scenariofiles.CodeSource).Load([]string{path})
 	if err != nil {
 		return nil, err
@@ -148,7 +148,7 @@ func (t *ScenarioTest) open(path string) (*run.Story, error) {
 }
 
 // listInputs writes the files, other than the scenario, that a run depends on.
-func (t *ScenarioTest) listInputs(s *run.Story, source scenario.Source) error {
+func (t *ScenarioTest) listInputs(s *run.LoadedScenario, source scenario.Source) error {
 	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return err
@@ -176,10 +176,10 @@ func (t *ScenarioTest) explain(r *run.Result) (verdict.ItemResult, error) {
 			return verdict.Rejected, err
 		}
 	}
-	scenario := r.Story.Metadata.Name
+	scenario := r.Scenario.Metadata.Name
 	if r.Status != run.Judged {
 		f := render.Inconclusive(scenario, string(r.Status), r.Detail, narrate.AsWritten(r, &check.Result{}, cause.Mark{}).Faults)
-		f.Replay = t.replayCommand(r.Story.Pos.File)
+		f.Replay = t.replayCommand(r.Scenario.Pos.File)
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 		return verdict.Unreliable, nil
 	}
@@ -190,10 +190,10 @@ func (t *ScenarioTest) explain(r *run.Result) (verdict.ItemResult, error) {
 }
 
 // search runs schedules until one fails, and saves that one beside the scenario.
-func (t *ScenarioTest) search(s *run.Story, source scenario.Source) (verdict.ItemResult, error) {
+func (t *ScenarioTest) search(s *run.LoadedScenario, source scenario.Source) (verdict.ItemResult, error) {
 	var unsaved error
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: s, Variant: checkout.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},
+		Setting:  faults.Setting{Scenario: s, Variant: checkout.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},
 		Simulate: simulate.Programs(t.T),
 		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
 		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {

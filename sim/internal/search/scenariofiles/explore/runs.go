@@ -52,7 +52,7 @@ func inconclusiveRuns(faultFree report.Result, found *finding.Report) (all []pag
 	for _, n := range found.NoVerdict {
 		all = append(all, page.Run{Result: report.Result{
 			Scenario: scheduleName(faultFree.Scenario, n), Path: faultFree.Path, Controller: faultFree.Controller, Variant: faultFree.Variant,
-			Verdict: report.Fail, Expected: report.Pass, Status: n.Status, Detail: n.Detail, Schedule: n.Story(),
+			Verdict: report.Fail, Expected: report.Pass, Status: n.Status, Detail: n.Detail, Schedule: n.Narrative(),
 		}})
 	}
 	return all

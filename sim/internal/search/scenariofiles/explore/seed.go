@@ -21,7 +21,7 @@ import (
 
 // A Seed is a scenario to search from.
 type Seed struct {
-	Scenario *run.Story
+	Scenario *run.LoadedScenario
 	Source   scenario.Source
 	Variant  string
 	Tree     *faults.Tree // nil for built-in controllers
@@ -88,7 +88,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenariofiles.Pl
 
 // subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
 // the verdicts of a saved finding.
-func (s *Session) subjectTree(subject *checkout.Subject, scenario *run.Story) *faults.Tree {
+func (s *Session) subjectTree(subject *checkout.Subject, scenario *run.LoadedScenario) *faults.Tree {
 	sets, trees := map[string]checkout.Set{}, s.Selection.Trees
 	t := &faults.Tree{Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", subject.Module())}
 	t.SetPrograms(programsOf(scenario, subject.SourceOf))
@@ -128,7 +128,7 @@ func (s *Session) castTree(cast checkout.Cast, c scenariofiles.PlannedRun) *faul
 }
 
 // programsOf returns the programs of a scenario's controllers. sourceOf returns no module for a built-in controller.
-func programsOf(scenario *run.Story, sourceOf func(scenario.Controller) (module, pkg string)) cause.ProcessSources {
+func programsOf(scenario *run.LoadedScenario, sourceOf func(scenario.Controller) (module, pkg string)) cause.ProcessSources {
 	all := cause.ProcessSources{}
 	for _, process := range scenario.Controllers {
 		if module, pkg := sourceOf(process); module != "" {

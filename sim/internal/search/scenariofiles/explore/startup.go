@@ -35,7 +35,7 @@ func (s *Seed) searchFrom() time.Duration {
 
 // startUpOfNeighbours returns how long a scenario waits for its real neighbours to start. It leaves out those that are still
 // starting at the scenario's first event.
-func startUpOfNeighbours(sc *run.Story) (longest time.Duration) {
+func startUpOfNeighbours(sc *run.LoadedScenario) (longest time.Duration) {
 	times := eventTimes(sc.Scenario)
 	if !sc.HasRealNeighbour() || len(times) == 0 {
 		return 0

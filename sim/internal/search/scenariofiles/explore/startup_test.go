@@ -40,7 +40,7 @@ func TestOnlyAScenarioThatAwaitsTheStartSparesIt(t *testing.T) {
 func TestASearchInTheCheckoutOfAPackSparesTheStart(t *testing.T) {
 	sc := &scenario.Scenario{Timeline: []scenario.Event{{At: new(21 * time.Second)}}}
 	sc.Metadata.Name = "live-migration"
-	start := Seed{Scenario: &run.Story{Scenario: sc}, Tree: &faults.Tree{Module: "../../../../../fixtures/examples/switches/pkg"}}
+	start := Seed{Scenario: &run.LoadedScenario{Scenario: sc}, Tree: &faults.Tree{Module: "../../../../../fixtures/examples/switches/pkg"}}
 	if got := new(Session).OptionsFor(&start).Windows; !slices.Equal(got, []faults.Window{{From: 20 * time.Second}}) {
 		t.Errorf("want faults from 20s on, got %v", got)
 	}

@@ -16,7 +16,7 @@ const WorkerCommand = "explore-worker"
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (s *Session) Serve(in io.Reader, out io.Writer) error {
-	return faults.Serve(simulate.Programs(s.T), in, out, func(task *faults.Assignment) (*run.Story, *faults.Tree, error) {
+	return faults.Serve(simulate.Programs(s.T), in, out, func(task *faults.Assignment) (*run.LoadedScenario, *faults.Tree, error) {
 		s.Selection.Variant = task.Variant
 		starts, _, err := s.Starts([]string{task.Path})
 		if err != nil {

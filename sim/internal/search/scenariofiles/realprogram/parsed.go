@@ -75,7 +75,7 @@ func (s *parsedScenario) lists(entry string) bool {
 }
 
 func (s *parsedScenario) hasFake(name string) bool {
-	isOfCluster := s.lists(run.WholeCluster) && slices.Contains(s.catalog.Cluster.StandIns, name)
+	isOfCluster := s.lists(run.WholeCluster) && slices.Contains(s.catalog.Cluster.Fakes, name)
 	isAdded := s.lists(name) || isOfCluster
 	return isAdded && !s.lists("-"+name)
 }

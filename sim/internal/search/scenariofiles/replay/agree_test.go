@@ -91,7 +91,7 @@ func expectColour(t *testing.T, runs []page.Run, passes bool) {
 }
 
 func TestAPlannedRunWithoutAResultGivesNoVerdict(t *testing.T) {
-	sc := &run.Story{Scenario: &scenario.Scenario{}}
+	sc := &run.LoadedScenario{Scenario: &scenario.Scenario{}}
 	sc.Metadata.Name, sc.Pos.File = green.Scenario, green.Path
 	for code, variants := range map[int][]string{0: {"all"}, 3: {"all", "none"}} {
 		var cases []scenariofiles.PlannedRun

@@ -25,7 +25,7 @@ func (r *PlanRunner) Compare(s *scenariofiles.Selection, paths []string) ([]repo
 	}
 	var cases []scenariofiles.PlannedRun
 	for _, c := range p.Cases {
-		i := slices.IndexFunc(models, func(sc *run.Story) bool { return sc.Pos.File == c.Scenario.Pos.File })
+		i := slices.IndexFunc(models, func(sc *run.LoadedScenario) bool { return sc.Pos.File == c.Scenario.Pos.File })
 		c.Cast = "" // the table names the trees
 		cases = append(cases, scenariofiles.PlannedRun{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
 	}

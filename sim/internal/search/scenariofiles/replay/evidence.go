@@ -19,7 +19,7 @@ func evidenceOf(r *run.Result, injected bool) *overview.PageEvidence {
 		return nil
 	}
 	var e overview.PageEvidence
-	for _, c := range r.Story.Controllers {
+	for _, c := range r.Scenario.Controllers {
 		e.Operators = append(e.Operators, c.Name)
 		e.FromSource = e.FromSource || c.Type == run.TypeTree
 	}
@@ -44,7 +44,7 @@ func differencesOf(r *run.Result, name string) (all []overview.PageDifference) {
 			}
 		}
 	}
-	for _, c := range r.Story.Expect {
+	for _, c := range r.Scenario.Expect {
 		if ends, ok := c.Demand.(*check.Ends); ok && c.Name == name && c.MadeFor(r.Variant) {
 			for _, d := range ends.Mismatches(finalObjects(r.Trace)) {
 				all = append(all, overview.PageDifference{Object: d.Object, Field: d.Field, Expected: overview.Value{JSON: d.Expected}, Found: overview.Value{JSON: d.Found}})

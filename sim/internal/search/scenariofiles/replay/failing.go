@@ -29,5 +29,5 @@ func failingRemark(r *run.Result) []string {
 	if runes := []rune(text); len(runes) > maxErrorLength {
 		text = string(runes[:maxErrorLength]) + "..."
 	}
-	return []string{fmt.Sprintf("%s passes, but the last %d reconciles of %s%s in %s failed: %s", r.Story.Metadata.Name, worst.Count, worst.Key, others, worst.Process, text)}
+	return []string{fmt.Sprintf("%s passes, but the last %d reconciles of %s%s in %s failed: %s", r.Scenario.Metadata.Name, worst.Count, worst.Key, others, worst.Process, text)}
 }

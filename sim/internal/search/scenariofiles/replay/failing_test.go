@@ -17,8 +17,8 @@ func TestOnlyAGreenRunMentionsFailingReconciles(t *testing.T) {
 	}
 	logged := engine.Note{Process: "operator", Source: protocol.SourceLog, Op: "error", Text: "no\noil"}
 	reconcile := []engine.Note{queue(protocol.QueueGet), queue(protocol.QueueRateLimited), logged, queue(protocol.QueueDone)}
-	r := &run.Result{Story: &run.Story{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{Notes: slices.Repeat(reconcile, 3)}}
-	r.Story.Metadata.Name = "shop"
+	r := &run.Result{Scenario: &run.LoadedScenario{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{Notes: slices.Repeat(reconcile, 3)}}
+	r.Scenario.Metadata.Name = "shop"
 	want := []string{"shop passes, but the last 3 reconciles of default/a in operator failed: no oil"}
 	if got := failingRemark(r); !slices.Equal(got, want) {
 		t.Errorf("want %q, got %q", want, got)

@@ -81,7 +81,7 @@ func isReusable(r *run.Result) bool {
 }
 
 // tellsApart reports whether a scenario has a check or a fault for only one of two patch sets.
-func tellsApart(sc *run.Story, a, b string) bool {
+func tellsApart(sc *run.LoadedScenario, a, b string) bool {
 	hasOnlyOne := func(sets []string) bool { return slices.Contains(sets, a) != slices.Contains(sets, b) }
 	return slices.ContainsFunc(sc.Expect, func(c check.Check) bool { return hasOnlyOne(c.Variants) }) ||
 		slices.ContainsFunc(sc.Schedule, func(f scenario.Fault) bool { return hasOnlyOne(f.Variants) })

@@ -28,7 +28,7 @@ func TestWhichPatchSetsShareARun(t *testing.T) {
 	} {
 		var cases []scenariofiles.PlannedRun
 		for _, set := range sets {
-			cases = append(cases, scenariofiles.PlannedRun{Scenario: &run.Story{Scenario: &c.content}, Variant: set})
+			cases = append(cases, scenariofiles.PlannedRun{Scenario: &run.LoadedScenario{Scenario: &c.content}, Variant: set})
 		}
 		from := make([]string, len(sets))
 		variants := make([]string, len(sets))

@@ -29,7 +29,7 @@ func gateOn(t *testing.T, lost int, scenarios ...gatedScenario) *GateResult {
 	p := &scenariofiles.Plan{Subject: &checkout.Subject{}}
 	var runs []page.Run
 	for _, given := range scenarios {
-		sc := &run.Story{Scenario: &scenario.Scenario{}}
+		sc := &run.LoadedScenario{Scenario: &scenario.Scenario{}}
 		sc.Metadata.Name, sc.Metadata.Control, sc.Pos.File = filepath.Base(given.file), given.isControl, given.file
 		for _, set := range []string{checkout.None, checkout.All} {
 			p.Cases = append(p.Cases, scenariofiles.PlannedRun{Scenario: sc, Variant: set})

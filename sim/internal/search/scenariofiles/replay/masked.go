@@ -15,7 +15,7 @@ import (
 var operatorFiles = []string{"vmreplay.yaml", "trees.yaml"}
 
 // maskedInputs returns a warning for each variable and flag of a saved file for which a run has had only a stand-in.
-func maskedInputs(s *run.Story) (warnings []checklint.Warning) {
+func maskedInputs(s *run.LoadedScenario) (warnings []checklint.Warning) {
 	lacking := mask.Lacking()
 	for _, file := range slices.Sorted(maps.Keys(lacking)) {
 		givesObject := slices.ContainsFunc(s.Given.Objects, func(o scenario.Object) bool { return o.Pos.File == file })

@@ -12,7 +12,7 @@ import (
 func TestAScenarioThatLacksAMaskedValueHasNoVerdict(t *testing.T) {
 	t.Setenv(mask.EnvShared, "")
 	t.Cleanup(func() { mask.Begin(nil, "", nil) })
-	s := &run.Story{Scenario: &scenario.Scenario{Pos: scenario.Pos{File: "found.yaml"}}}
+	s := &run.LoadedScenario{Scenario: &scenario.Scenario{Pos: scenario.Pos{File: "found.yaml"}}}
 	s.Given.Objects = []scenario.Object{{Pos: scenario.Pos{File: "fixtures/login.yaml"}}}
 	for _, c := range []struct {
 		file, value string

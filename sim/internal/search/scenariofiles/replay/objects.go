@@ -25,7 +25,7 @@ func (r *PlanRunner) ShowObjects(w io.Writer, c *scenariofiles.PlannedRun, q rev
 	if result.Status != run.Judged {
 		return fmt.Errorf("expected a run with a verdict, found one that is %s: %s", result.Status, result.Detail)
 	}
-	trace, s := *result.Trace, result.Story.Simulator()
+	trace, s := *result.Trace, result.Scenario.Simulator()
 	for _, selector := range q.Selectors { // a pattern of kinds leaves out the hundreds of objects that every cluster has
 		kind, _, _ := strings.Cut(strings.TrimSpace(selector), " ")
 		for _, k := range expr.Called(kind, s.Catalog().Kinds) {
@@ -45,7 +45,7 @@ func namedEvents(r *run.Result) (all []revisions.LoggedEvent) {
 			steps[e.Index] = e.Step + 1
 		}
 	}
-	for i, e := range r.Story.Timeline {
+	for i, e := range r.Scenario.Timeline {
 		if e.Name != "" {
 			all = append(all, revisions.LoggedEvent{Name: e.Name, Step: steps[i]})
 		}

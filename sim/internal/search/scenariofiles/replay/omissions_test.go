@@ -21,7 +21,7 @@ func TestScenariosThatLoadingPassesOver(t *testing.T) {
 	if err := os.Symlink("../elsewhere", "all/link"); err != nil {
 		t.Fatal(err)
 	}
-	named := &run.Story{Scenario: &scenario.Scenario{}}
+	named := &run.LoadedScenario{Scenario: &scenario.Scenario{}}
 	named.Pos.File = "elsewhere/named.yaml"
 	got := overlooked([]string{"all", "elsewhere/named.yaml"}, []scenariofiles.PlannedRun{{Scenario: named}})
 	if want := []string{"all/data.json", "all/link/linked.yaml", "all/loud.YAML", "all/saved.yaml.txt", "all/typo.yam"}; !slices.Equal(got, want) {

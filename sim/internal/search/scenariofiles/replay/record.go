@@ -17,7 +17,7 @@ func Plan(cases []scenariofiles.PlannedRun) *verdict.Record {
 }
 
 // PlannedItem returns the item of a record that stands for the run of a scenario under a variant.
-func PlannedItem(s *run.Story, variant string) verdict.Item {
+func PlannedItem(s *run.LoadedScenario, variant string) verdict.Item {
 	return ItemOf(report.Result{Scenario: s.Metadata.Name, Path: s.Pos.File, Variant: variant})
 }
 

@@ -117,7 +117,7 @@ func (r *PlanRunner) evaluate(ctx context.Context, c *scenariofiles.PlannedRun, 
 		}
 		result = run.Confirm(result, simulator.Run(r.T, c.Scenario, c.Variant, o))
 	}
-	replayed := similar.Search(result, nil, func(similar *run.Story) *run.Result {
+	replayed := similar.Search(result, nil, func(similar *run.LoadedScenario) *run.Result {
 		if ctx.Err() != nil {
 			return &run.Result{Status: run.Aborted}
 		}

@@ -64,15 +64,15 @@ func (o *Reports) Replayed(r similar.ScenarioReplay) page.Run {
 }
 
 func recordOf(r *run.Result, schedule []engine.Fault) *record.Record {
-	s := record.Source{Trace: r.Trace, Checks: r.Checks, Limiters: check.Limiters(r.Story.Expect), Schedule: schedule}
+	s := record.Source{Trace: r.Trace, Checks: r.Checks, Limiters: check.Limiters(r.Scenario.Expect), Schedule: schedule}
 	for _, f := range r.ExactSchedule() {
 		s.Schedule = append(s.Schedule, f.Fault)
 	}
-	for _, c := range r.Story.Informers {
+	for _, c := range r.Scenario.Informers {
 		s.Slowed = append(s.Slowed, record.Informer{Process: c.Process, Kind: c.Kind, Object: c.Object})
 	}
-	for i := range r.Story.Expect {
-		c := &r.Story.Expect[i]
+	for i := range r.Scenario.Expect {
+		c := &r.Scenario.Expect[i]
 		if _, ok := c.Demand.(*check.Eventually); ok && failed(r, c.Name) {
 			s.Unconverged = true
 		}
@@ -81,7 +81,7 @@ func recordOf(r *run.Result, schedule []engine.Fault) *record.Record {
 			continue
 		}
 		// The expression compiled when the scenario was loaded, so this cannot fail.
-		if program, err := compileCondition(r.Story.Simulator().Catalog().Env, source); err == nil {
+		if program, err := compileCondition(r.Scenario.Simulator().Catalog().Env, source); err == nil {
 			s.Conditions = append(s.Conditions, record.Condition{Check: c.Name, Program: program})
 		}
 	}
@@ -107,15 +107,15 @@ func failed(r *run.Result, name string) bool {
 // toReport converts a result to the type of package report.
 func toReport(r *run.Result) report.Result {
 	out := report.Result{
-		Scenario: r.Story.Metadata.Name, Path: r.Story.Pos.File,
-		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
-		Description: r.Story.Description, About: describeVariant(r.Story.Type(), r.Variant),
-		Featured: slices.Contains(r.Story.Metadata.Labels, "featured"),
-		Verdict:  passOrFail(r.Red() || r.Status != run.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
+		Scenario: r.Scenario.Metadata.Name, Path: r.Scenario.Pos.File,
+		Controller: cmp.Or(r.Scenario.Tree(), r.Scenario.Type()), Variant: r.Variant,
+		Description: r.Scenario.Description, About: describeVariant(r.Scenario.Type(), r.Variant),
+		Featured: slices.Contains(r.Scenario.Metadata.Labels, "featured"),
+		Verdict:  passOrFail(r.Red() || r.Status != run.Judged), Expected: passOrFail(len(r.Scenario.Expected(r.Variant)) > 0),
 		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, failingRemark(r)), "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
-		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", shellword.Quote(r.Story.Pos.File), r.Variant, r.Seed),
+		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", shellword.Quote(r.Scenario.Pos.File), r.Variant, r.Seed),
 	}
 	for _, c := range r.Checks {
 		out.Checks = append(out.Checks, report.Check{

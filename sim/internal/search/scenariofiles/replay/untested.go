@@ -18,7 +18,7 @@ import (
 
 // isNeededCheck reports whether a position is that of a check on which the verdict rests. A saved finding rests only on the
 // check that has failed, because shrinking may have removed the events that its other checks are about.
-func isNeededCheck(s *run.Story, at scenario.Pos) bool {
+func isNeededCheck(s *run.LoadedScenario, at scenario.Pos) bool {
 	i := slices.IndexFunc(s.Expect, func(c check.Check) bool { return c.Pos == at })
 	if i < 0 {
 		return false
@@ -33,10 +33,10 @@ func isNeededCheck(s *run.Story, at scenario.Pos) bool {
 // uncomparedCheck returns the check of a saved finding if its oracle has passed only because the operator does not work at
 // all. An operator that now refuses the edit has fixed the bug, so the other reasons do not count.
 func uncomparedCheck(r *run.Result) *check.Check {
-	for i := range r.Story.Expect {
-		c := &r.Story.Expect[i]
+	for i := range r.Scenario.Expect {
+		c := &r.Scenario.Expect[i]
 		demand, isOracle := c.Demand.(*check.Oracle)
-		if !isOracle || c.AllowAbsent || !ids.IsSavedFor(r.Story.Metadata.Name, c.Name) || r.Red() {
+		if !isOracle || c.AllowAbsent || !ids.IsSavedFor(r.Scenario.Metadata.Name, c.Name) || r.Red() {
 			continue
 		}
 		for _, e := range r.NotCompared {
@@ -53,7 +53,7 @@ func uncomparedCheck(r *run.Result) *check.Check {
 // checks that are named in seenFailing, because those have shown that they can fail.
 func Untested(r similar.ScenarioReplay, seenFailing ...string) (reasons []string) {
 	for _, w := range Review(r).Warnings {
-		canFail := slices.ContainsFunc(r.Run.Story.Expect, func(c check.Check) bool { return c.Pos == w.Pos && slices.Contains(seenFailing, c.Name) })
+		canFail := slices.ContainsFunc(r.Run.Scenario.Expect, func(c check.Check) bool { return c.Pos == w.Pos && slices.Contains(seenFailing, c.Name) })
 		if w.LeavesNoVerdict && !canFail {
 			reasons = append(reasons, fmt.Sprintf("%s: %s", w.Pos, w.Message))
 		}

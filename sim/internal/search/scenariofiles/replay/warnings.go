@@ -18,23 +18,23 @@ import (
 // Review says which checks, stubs and faults a replay has exercised, and which inputs the simulation has ignored.
 func Review(replayed similar.ScenarioReplay) checklint.Review {
 	r := replayed.Run
-	origin, _ := generated.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
-	isAuthored := origin != generated.Generated && !ids.IsSaved(r.Story.Metadata.Name)
+	origin, _ := generated.AuthorOf(r.Scenario.Pos.File) // a built-in scenario has no file
+	isAuthored := origin != generated.Generated && !ids.IsSaved(r.Scenario.Metadata.Name)
 	review := simulator.Review(r, !isAuthored || origin == generated.Edited)
 	ignored := simulator.IgnoredInputs(r, isAuthored)
 	if c := uncomparedCheck(r); c != nil {
 		review.Add(c.Pos, fmt.Sprintf("check %q: its oracle had nothing to compare, so the finding was not tested; if that is meant, add allowAbsent: true to the check", c.Name))
 	}
 	// The bug of one variant may keep a check from applying. The variants that pass then say whether that check can fail.
-	leavesItToOthers := r.Red() && len(r.Story.Verdicts.Green) > 0
+	leavesItToOthers := r.Red() && len(r.Scenario.Verdicts.Green) > 0
 	for i, w := range review.Warnings {
-		review.Warnings[i].LeavesNoVerdict = !leavesItToOthers && !w.CouldFail && isNeededCheck(r.Story, w.Pos)
+		review.Warnings[i].LeavesNoVerdict = !leavesItToOthers && !w.CouldFail && isNeededCheck(r.Scenario, w.Pos)
 	}
 	for i := range ignored.Warnings {
 		ignored.Warnings[i].LeavesNoVerdict = true
 	}
 	review.Warnings, review.Notes = append(ignored.Warnings, review.Warnings...), ignored.Notes
-	review.Warnings = append(review.Warnings, maskedInputs(r.Story)...)
+	review.Warnings = append(review.Warnings, maskedInputs(r.Scenario)...)
 	if f := replayed.UntestedFault(); f != nil {
 		const problem = "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault"
 		review.Warnings = append(review.Warnings, checklint.Warning{Pos: f.Pos, Message: problem, LeavesNoVerdict: true})
@@ -56,7 +56,7 @@ func isOfProject(w checklint.Warning, scenarioFile string) bool {
 // WarningsOf returns the warnings about the scenario of a single run, as lines of text.
 func WarningsOf(r similar.ScenarioReplay) (lines []string) {
 	for _, w := range Review(r).Warnings {
-		if !isOfProject(w, r.Run.Story.Pos.File) {
+		if !isOfProject(w, r.Run.Scenario.Pos.File) {
 			lines = append(lines, fmt.Sprintf("%s: warning: %s", w.Pos, w.Message))
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // ParseFakes reads a list like that of a scenario: names of fakes, "cluster", and "-NAME" to remove an earlier one.
 func ParseFakes(list []string) (suite.Fakes, error) {
 	var f suite.Fakes
-	all := cluster.StandIns()
+	all := cluster.Fakes()
 	for _, entry := range list {
 		name, removes := strings.CutPrefix(entry, "-")
 		switch i := slices.IndexFunc(all, func(d fakekit.Definition) bool { return d.Name == name }); {
@@ -42,5 +42,5 @@ func WorkingCluster() suite.Fakes {
 
 // Definitions returns the components that some fakes name.
 func Definitions(f suite.Fakes) []fakekit.Definition {
-	return slices.DeleteFunc(cluster.StandIns(), func(d fakekit.Definition) bool { return !slices.Contains(f.Names, d.Name) })
+	return slices.DeleteFunc(cluster.Fakes(), func(d fakekit.Definition) bool { return !slices.Contains(f.Names, d.Name) })
 }

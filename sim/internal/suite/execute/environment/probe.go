@@ -39,11 +39,11 @@ func (e *SimulatedEnvironment) probeStep(p engine.Point, do func() error, done f
 
 // StartCollectors starts the fakes that finish deletions, unless they run already.
 func (e *SimulatedEnvironment) StartCollectors(done func(error)) {
-	names := []string{garbage.StandIn.Name, volumes.Protection.Name}
+	names := []string{garbage.Fake.Name, volumes.Protection.Name}
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(e.Fakes.Names, name) })
 	host := fakekit.Host{Gate: followingGate{Gate: e.engine, ahead: e.ClockAhead}, API: e.server.api}
 	start := func() error {
-		_, err := cluster.New(host, cluster.StandIns(), names, latency.Complete(nil))
+		_, err := cluster.New(host, cluster.Fakes(), names, latency.Complete(nil))
 		return err
 	}
 	e.probeStep(engine.Point{Verb: engine.VerbStart, Detail: garbage.ProcessName}, start, done)

@@ -135,18 +135,18 @@ func (a *FailureAnalysis) TestIn(r *suite.SuiteResult) *suite.TestRun {
 	return &suite.TestRun{}
 }
 
-// StoryIn is like TestIn, but has the operations of the earlier tests too. Their points are then ambiguous.
-func (a *FailureAnalysis) StoryIn(r *suite.SuiteResult) *suite.TestRun {
-	story := *a.TestIn(r)
-	story.Operations = nil
+// ScenarioIn is like TestIn, but has the operations of the earlier tests too. Their points are then ambiguous.
+func (a *FailureAnalysis) ScenarioIn(r *suite.SuiteResult) *suite.TestRun {
+	loaded := *a.TestIn(r)
+	loaded.Operations = nil
 	for _, t := range r.Tests {
-		story.Operations = append(story.Operations, t.Operations...)
+		loaded.Operations = append(loaded.Operations, t.Operations...)
 	}
-	return &story
+	return &loaded
 }
 
 // Operations returns those of all tests in the smallest failing run.
-func (a *FailureAnalysis) Operations() []*suite.Operation { return a.StoryIn(a.Result).Operations }
+func (a *FailureAnalysis) Operations() []*suite.Operation { return a.ScenarioIn(a.Result).Operations }
 
 // SameFailure reports whether a, which may be nil, fails at the lines of b.
 func SameFailure(a, b *wire.FailedAssertion) bool {

@@ -15,21 +15,21 @@ import (
 func doubtLastingState(a *analysis.FailureAnalysis, patient, plain races.Schedule) (_ analysis.ControlVerdict, ok bool) {
 	failing := a.Run(patient)
 	stuck := a.TestIn(failing)
-	story := a.StoryIn(failing)
+	loaded := a.ScenarioIn(failing)
 	passing := a.Run(plain)
 	if !a.GetsFurther(a.TestIn(passing)) {
 		passing = a.Run(a.Plain(a.Schedule))
 	}
-	if !runquery.SeesDifference(story, a.StoryIn(passing)) {
+	if !runquery.SeesDifference(loaded, a.ScenarioIn(passing)) {
 		return undecided("the objects that the test reads end as in a passing run, apart from the order of named items such as conditions, so no run shows a wrong state"), true
 	}
 	if key, isRetrying := runquery.RetryingKey(stuck); isRetrying {
 		return undecided("the state is wrong while "+key.Describe(stuck.End), "the API server accepts that controller's writes, so it may be waiting for something that envtest lacks"), true
 	}
-	if a.Suite().Fakes.HasObjects || !runquery.CreatesWorkload(story.Operations) {
+	if a.Suite().Fakes.HasObjects || !runquery.CreatesWorkload(loaded.Operations) {
 		return analysis.ControlVerdict{}, false
 	}
-	if runquery.HasLostUpdate(story, a.StoryIn(passing)) { // the events of a pod may bring the field back, but the state was not waiting for them
+	if runquery.HasLostUpdate(loaded, a.ScenarioIn(passing)) { // the events of a pod may bring the field back, but the state was not waiting for them
 		return analysis.ControlVerdict{}, false
 	}
 	return doubtWithoutPods(a, patient, plain)
@@ -40,7 +40,7 @@ func doubtWithoutPods(a *analysis.FailureAnalysis, patient, plain races.Schedule
 	inCluster := func(c *suite.Invocation) { c.HasWorkingCluster = true }
 	faulted := a.RunChanged(patient, inCluster)
 	stuck := a.TestIn(faulted)
-	hasFaults := len(runquery.Filter(a.StoryIn(faulted).Operations, runquery.HasFault)) >= len(a.Schedule.Faults())
+	hasFaults := len(runquery.Filter(a.ScenarioIn(faulted).Operations, runquery.HasFault)) >= len(a.Schedule.Faults())
 	if a.GetsFurther(stuck) && hasFaults {
 		return undecided("the test passes in a cluster that starts pods, so the state may stay wrong only because envtest starts none"), true
 	}
@@ -49,7 +49,7 @@ func doubtWithoutPods(a *analysis.FailureAnalysis, patient, plain races.Schedule
 		return unknown, true
 	}
 	usual := a.RunChanged(plain, inCluster)
-	isSameWithoutFault := a.FailsAgain(a.TestIn(usual)) && runquery.EndAlike(a.StoryIn(faulted), a.StoryIn(usual))
+	isSameWithoutFault := a.FailsAgain(a.TestIn(usual)) && runquery.EndAlike(a.ScenarioIn(faulted), a.ScenarioIn(usual))
 	if isSameWithoutFault {
 		return undecided("in a cluster that starts pods, the state ends the same with and without the fault"), true
 	}

@@ -173,8 +173,8 @@ func recoversLate(pending, cure string) analysis.ControlVerdict {
 // schedules have the same pause, and the test fails in patient. If the test rejects that state too, only a lost wake-up that
 // ends in yet another state keeps its blame.
 func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule, losesWakeUp bool) (_ analysis.ControlVerdict, ok bool) {
-	stuck := a.StoryIn(a.Run(patient))
-	settled := a.StoryIn(a.Run(plain))
+	stuck := a.ScenarioIn(a.Run(patient))
+	settled := a.ScenarioIn(a.Run(plain))
 	// An Eventually may poll several assertions. A run that fails a later one has met the expectation under review.
 	isRejectedToo := func(t *suite.TestRun) bool {
 		return a.FailsAgain(t) && !runquery.PollsFurther(t.Failure, stuck.Failure)
@@ -192,7 +192,7 @@ func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule
 	}
 	if at := middleOfPause(settled); at > 0 {
 		r := a.RunChanged(plain, analysis.Resyncing(at, wire.ResyncControllerRuntime))
-		keepsBlame := losesWakeUp && !runquery.EndAlike(stuck, a.StoryIn(r))
+		keepsBlame := losesWakeUp && !runquery.EndAlike(stuck, a.ScenarioIn(r))
 		if isRejectedToo(a.TestIn(r)) && !keepsBlame {
 			return undecided("without any fault, one more reconcile fails the test too, so the test may expect a state that does not last"), true
 		}

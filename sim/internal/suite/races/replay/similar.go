@@ -34,7 +34,7 @@ func (s *replayer) judgeSimilar(t *loop.T, r Replayed, near []races.Schedule) Re
 	return r
 }
 
-// suiteSchedules implements nearby.SimilarSchedules for a saved race.
+// suiteSchedules implements similar.SimilarSchedules for a saved race.
 type suiteSchedules struct {
 	task   *loop.T
 	runner *analysis.SuiteRunner
@@ -62,12 +62,12 @@ func (s *suiteSchedules) Run(all []races.Schedule) (results []*suite.SuiteResult
 	return results
 }
 
-// LongestDelay implements nearby.SimilarSchedules.
+// LongestDelay implements similar.SimilarSchedules.
 func (s *suiteSchedules) LongestDelay(schedule races.Schedule) time.Duration {
 	return schedule.LongestDelay()
 }
 
-// Judge implements nearby.SimilarSchedules.
+// Judge implements similar.SimilarSchedules.
 func (s *suiteSchedules) Judge(schedule races.Schedule, result *suite.SuiteResult) similar.Sighting {
 	if result == nil {
 		return similar.Interrupted

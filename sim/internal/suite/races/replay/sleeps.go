@@ -136,7 +136,7 @@ func wakeUpByTimer(timer wire.TimerUse) wakeUp {
 	}}
 }
 
-// heldSchedules implements nearby.SimilarSchedules.
+// heldSchedules implements similar.SimilarSchedules.
 type heldSchedules struct {
 	similar suiteSchedules
 	left    []heldSchedule
@@ -149,12 +149,12 @@ func (h *heldSchedules) Next() []heldSchedule {
 	return next
 }
 
-// Run implements nearby.SimilarSchedules.
+// Run implements similar.SimilarSchedules.
 func (h *heldSchedules) Run(all []heldSchedule) []*suite.SuiteResult {
 	return h.similar.Run([]races.Schedule{all[0].Schedule})
 }
 
-// LongestDelay implements nearby.SimilarSchedules.
+// LongestDelay implements similar.SimilarSchedules.
 func (h *heldSchedules) LongestDelay(s heldSchedule) time.Duration { return s.LongestDelay() }
 
 // Judge ignores a run in which the sleeper has not gone on in time. The test has then waited for the late operation, as it

@@ -19,7 +19,7 @@ func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *scenariofi
 	if err != nil || len(file.Trees) == 0 {
 		return err
 	}
-	var copies []*run.Story
+	var copies []*run.LoadedScenario
 	for i := range cases {
 		sc := cases[i].Scenario
 		if sc.Type() != run.TypeTree || cases[i].OnlyCast || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(run.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {

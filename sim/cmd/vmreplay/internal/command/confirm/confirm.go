@@ -86,7 +86,7 @@ func whyUnconfirmable(r *run.Result) string {
 // onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
 func (o *Options) onRealServers(ctx context.Context, p *scenariofiles.Plan, simulated *run.Result, use func(*replayer) error) error {
 	r := &replayer{Options: o, simulated: simulated}
-	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
+	config := realtime.Config{Assets: o.Assets, Scenario: simulated.Scenario, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
 	var points []string
 	for _, f := range simulated.ExactSchedule() {
 		points = append(points, f.Point)
@@ -173,7 +173,7 @@ func (o *Options) paceOf(simulated *run.Result) (realtime.Pace, error) {
 	if len(simulated.Violations) > 0 || !simulated.Red() {
 		pace.Patience = max(30*time.Second, 3*pace.Quiet)
 	}
-	if needed := min(simulated.Trace.End, time.Duration(len(simulated.Story.Timeline)+1)*pace.Quiet); needed > o.Limit {
+	if needed := min(simulated.Trace.End, time.Duration(len(simulated.Scenario.Timeline)+1)*pace.Quiet); needed > o.Limit {
 		why := fmt.Sprintf("each step waits %v for the cluster to converge", o.Quiet)
 		if pace.Quiet > o.Quiet {
 			why = fmt.Sprintf("%s waits %v for a timer of its own, which cannot be shortened", timer.Process, pace.Quiet-o.Quiet)
@@ -195,7 +195,7 @@ func kindsOf(simulated *run.Result) (kinds []string) {
 	for i := range simulated.Trace.Steps {
 		used[simulated.Trace.Steps[i].Point.Kind] = true
 	}
-	for key, r := range realtime.KindsOf(simulated.Story.Simulator().Resources()) {
+	for key, r := range realtime.KindsOf(simulated.Scenario.Simulator().Resources()) {
 		if ofPack := r.New != nil; r.Definition != nil && (!ofPack || used[key]) {
 			kinds = append(kinds, key)
 		}

@@ -108,7 +108,7 @@ func symptoms(name string, r *run.Result) (all []string) {
 
 // faultsOf says which faults were applied.
 func faultsOf(r *run.Result) (lines []string) {
-	for _, f := range r.Story.Schedule {
+	for _, f := range r.Scenario.Schedule {
 		if !slices.Contains(r.Unapplied, f.Point) {
 			line := "the proxy applied the fault at " + f.Point
 			if f.Delay > 0 {

@@ -15,7 +15,7 @@ import (
 
 // recorded returns a run in which the check "repairs" passes, or fails with a difference in the given field.
 func recorded(field string, edits ...func(*run.Result)) *run.Result {
-	r := &run.Result{Story: &run.Story{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
+	r := &run.Result{Scenario: &run.LoadedScenario{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
 	if field != "" {
 		r.Violations = []run.OracleFailure{{Check: "repairs", Differences: []oracle.Difference{{Object: engine.Ref{Kind: "Service"}, Field: field, Change: state.Missing}}}}
 	}
@@ -112,7 +112,7 @@ func TestRetargetStaysAfterTheSameStepOfTheTimeline(t *testing.T) {
 func TestDifferencesNameRejectionsOfOneSide(t *testing.T) {
 	of := func(edits ...func(*run.Result)) *run.Result {
 		r := recorded("", edits...)
-		r.Story.Controllers = []scenario.Controller{{Name: "op"}}
+		r.Scenario.Controllers = []scenario.Controller{{Name: "op"}}
 		return r
 	}
 	simulated := of(withStep("op", "update", "Site", "409 Conflict"), failing("loops-end"))

@@ -61,7 +61,7 @@ func (o *Options) confirmProbe(ctx context.Context, s *suite.BuiltSuite, race *r
 func (t *probeTrial) decide(o *Confirmation) error {
 	isComplete := false // some run has taken all steps
 	var last *realrun.RealResult
-	defer func() { o.Evidence = slices.Concat(o.Evidence, standInsOf(last), t.lacks) }()
+	defer func() { o.Evidence = slices.Concat(o.Evidence, fakesOf(last), t.lacks) }()
 	for i := range probeRuns {
 		name := fmt.Sprintf("run %d, with the probe", i+1)
 		t.notifyf(topicReal, "%s", name)
@@ -112,8 +112,8 @@ func whyIncomplete(r *realrun.RealResult) string {
 	return "the test ends before the probe does"
 }
 
-// standInsOf says what the probe of a run has done in place of Kubernetes. r may be nil.
-func standInsOf(r *realrun.RealResult) []string {
+// fakesOf says what the probe of a run has done in place of Kubernetes. r may be nil.
+func fakesOf(r *realrun.RealResult) []string {
 	if r == nil || len(startsOf(r, wire.StepCollect)) == 0 {
 		return nil
 	}

@@ -72,7 +72,7 @@ func (r *replayer) replay() (outcome *Confirmation, _ error) {
 // fullLength returns how long a real run with all its waits may take. A hot loop or a panic ends the simulated run
 // early, but not a real run that lacks it.
 func fullLength(simulated *run.Result) time.Duration {
-	return max(simulated.Trace.End, simulated.Story.Until).Round(time.Second)
+	return max(simulated.Trace.End, simulated.Scenario.Until).Round(time.Second)
 }
 
 // shortestDelay is the least delay of a request or a watch event in a real run. A delay of 5 ms lets several simulated
@@ -95,7 +95,7 @@ const realRepeats = 40
 
 // run makes a real run with a schedule, and the reference runs of its oracles.
 func (r *replayer) run(schedule []scenario.Fault) (*run.Result, error) {
-	s, scenario := *r.simulated.Story, *r.simulated.Story.Scenario
+	s, scenario := *r.simulated.Scenario, *r.simulated.Scenario.Scenario
 	s.Scenario, scenario.Schedule = &scenario, schedule
 	o := r.cluster.Options()
 	if slices.Contains(r.simulated.Failed(), check.HotLoop) {

@@ -12,7 +12,7 @@ func TestFullLength(t *testing.T) {
 		"stopped by a hot loop":  {33 * time.Second, 5 * time.Minute},
 		"extended by its faults": {6 * time.Minute, 6 * time.Minute},
 	} {
-		simulated := recorded("", func(r *run.Result) { r.Story.Until, r.Trace.End = 5*time.Minute, c.end })
+		simulated := recorded("", func(r *run.Result) { r.Scenario.Until, r.Trace.End = 5*time.Minute, c.end })
 		if got := fullLength(simulated); got != c.want {
 			t.Errorf("%s: expected %v, found %v", name, c.want, got)
 		}

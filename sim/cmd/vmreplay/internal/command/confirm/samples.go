@@ -88,7 +88,7 @@ func (o *Options) compare(ctx context.Context, loaded *setup.Loaded, result *Sam
 // simulated run, which shows what is random, such as a generated password.
 func differences(simulated, reseeded, actual *run.Result) (objects int, all []string) {
 	var processes []string
-	for _, c := range simulated.Story.Controllers {
+	for _, c := range simulated.Scenario.Controllers {
 		processes = append(processes, c.Name)
 	}
 	end := func(r *run.Result) state.Snapshot { return state.NewLedger(r.Trace, processes).End() }

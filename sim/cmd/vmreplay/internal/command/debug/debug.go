@@ -119,7 +119,7 @@ func (r *Replay) plan(s scenariofiles.Selection) (*scenariofiles.Plan, error) {
 }
 
 // run runs a scenario with the normal build, in fresh processes and with call stacks.
-func (r *Replay) run(scenario *run.Story) *run.Result {
+func (r *Replay) run(scenario *run.LoadedScenario) *run.Result {
 	c := &r.normal.Cases[0]
 	o := c.Options(r.options.Seed)
 	o.Runner, o.Exchanges = c.Isolated, true
@@ -162,10 +162,10 @@ func (r *Replay) rehearse(normal *run.Result, code *codeMap, step int) (err erro
 		return err
 	}
 	reference := result
-	if len(result.Story.Schedule) > 0 {
-		unfaulted := *result.Story.Scenario
+	if len(result.Scenario.Schedule) > 0 {
+		unfaulted := *result.Scenario.Scenario
 		unfaulted.Schedule = nil
-		scenario, err := result.Story.Simulator().Compile(&unfaulted)
+		scenario, err := result.Scenario.Simulator().Compile(&unfaulted)
 		if err != nil {
 			return err
 		}

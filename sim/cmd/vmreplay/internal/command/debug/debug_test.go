@@ -141,7 +141,7 @@ func TestWrongReconcile(t *testing.T) {
 	}
 	for name, test := range tests {
 		run := &run.Result{
-			Story:      &run.Story{Scenario: &scenario.Scenario{Controllers: []scenario.Controller{{Name: "op"}}}},
+			Scenario:   &run.LoadedScenario{Scenario: &scenario.Scenario{Controllers: []scenario.Controller{{Name: "op"}}}},
 			Trace:      &engine.Trace{Steps: steps, Ran: []engine.Ran{{Functions: []string{reconcile}}}},
 			Checks:     []check.Result{test.failed},
 			Violations: []run.OracleFailure{{Check: "same", Differences: []oracle.Difference{{Object: pod}}}},

@@ -145,7 +145,7 @@ func (c *chooser) wrongReconcile(reference *run.Result) (Stop, error) {
 }
 
 func (c *chooser) isController(s *engine.Step) bool {
-	return slices.ContainsFunc(c.run.Story.Controllers, func(p scenario.Controller) bool { return p.Name == s.Point.Process })
+	return slices.ContainsFunc(c.run.Scenario.Controllers, func(p scenario.Controller) bool { return p.Name == s.Point.Process })
 }
 
 // making returns the start of the reconcile that makes a step's request. If a request is part of no

@@ -62,7 +62,7 @@ func judge(base, head *run.Result) outcome {
 		return untraced
 	case !base.Red():
 		return greenOnBoth
-	case slices.ContainsFunc(base.Story.Controllers, func(c scenario.Controller) bool { return failsToStart(&c, base, head) }):
+	case slices.ContainsFunc(base.Scenario.Controllers, func(c scenario.Controller) bool { return failsToStart(&c, base, head) }):
 		return notStarted
 	case !sawViolation(base, head):
 		return notExercised
@@ -86,14 +86,14 @@ func failsToStart(c *scenario.Controller, base, head *run.Result) bool {
 			return s.Point.Verb == "watch" && slices.Contains(processes, s.Point.Process)
 		})
 	}
-	replicas := append([]string{c.Name}, base.Story.Replicas()[c.Lease]...) // only the leader has to watch
+	replicas := append([]string{c.Name}, base.Scenario.Replicas()[c.Lease]...) // only the leader has to watch
 	if watches(head, replicas...) && !watches(base, replicas...) {
 		return true
 	}
 	sendsAny := slices.ContainsFunc(base.Trace.Steps, func(s engine.Step) bool { return s.Point.Process == c.Name && s.Point.Verb != engine.VerbStart })
 	return slices.ContainsFunc(base.Exits, func(e run.Exit) bool {
 		// A panic after the first request may be the reaction to an initial object.
-		givesUpEarly := e.Stack == "" && len(base.Story.Timeline) > 0 && (len(base.Events) == 0 || e.At < base.Trace.Steps[min(base.Events[0].Step, len(base.Trace.Steps)-1)].At)
+		givesUpEarly := e.Stack == "" && len(base.Scenario.Timeline) > 0 && (len(base.Events) == 0 || e.At < base.Trace.Steps[min(base.Events[0].Step, len(base.Trace.Steps)-1)].At)
 		return e.Process == c.Name && (givesUpEarly || !sendsAny)
 	})
 }

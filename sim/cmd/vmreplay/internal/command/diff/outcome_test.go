@@ -15,14 +15,14 @@ import (
 func runWith(failed ...check.Result) *run.Result {
 	sc := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}, Timeline: make([]scenario.Event, 1)}
 	steps := []engine.Step{{Point: engine.Point{Process: "operator", Verb: "watch"}}, {Point: engine.Point{Process: engine.User}, At: 30 * time.Second}}
-	return &run.Result{Story: run.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []run.DoneEvent{{Step: 1}}, Checks: failed}
+	return &run.Result{Scenario: run.NewLoadedScenario(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []run.DoneEvent{{Step: 1}}, Checks: failed}
 }
 
 func TestAFaultThatNothingReplacesProvesNoFix(t *testing.T) {
 	const point = "operator: get Pod default/web #1"
 	for optional, want := range map[bool]outcome{false: notExercisedHere, true: proven} {
 		head := runWith()
-		head.Story.Schedule = []scenario.Fault{{Fault: engine.Fault{Point: point}, Optional: optional}}
+		head.Scenario.Schedule = []scenario.Fault{{Fault: engine.Fault{Point: point}, Optional: optional}}
 		both := replays{
 			base: similar.ScenarioReplay{Run: runWith(check.Result{Name: "ready"})},
 			head: similar.ScenarioReplay{Run: head, Attempts: &similar.Attempts{Unapplied: []string{point}}},

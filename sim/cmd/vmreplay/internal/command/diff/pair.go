@@ -119,7 +119,7 @@ func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error
 
 // applies reports whether a scenario can run the discovered operator. Other arguments may change the behaviour that init
 // has recorded.
-func (p *pair) applies(sc *run.Story) bool {
+func (p *pair) applies(sc *run.LoadedScenario) bool {
 	if p.head.operator == nil {
 		return true
 	}
@@ -131,14 +131,14 @@ func (p *pair) applies(sc *run.Story) bool {
 
 // runsOnlyKnownTrees reports whether a scenario runs the discovered operator, and no other tree but its companions and the
 // real neighbours. The operator may be one of those neighbours.
-func (p *pair) runsOnlyKnownTrees(sc *run.Story) bool {
+func (p *pair) runsOnlyKnownTrees(sc *run.LoadedScenario) bool {
 	subject, folders := p.head.operator.Subject, p.head.selection.Trees.RealChoice().Folders()
 	own := *sc.Scenario
 	own.Controllers = slices.DeleteFunc(slices.Clone(sc.Controllers), func(c scenario.Controller) bool { return folders[c.Tree] != "" })
 	isNeighbourItself := slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool {
 		return folders[c.Tree] != "" && userfile.RealPath(userfile.Absolute(folders[c.Tree])) == subject.Operator.Dir
 	})
-	return isNeighbourItself || subject.RunsOperator(&run.Story{Scenario: &own})
+	return isNeighbourItself || subject.RunsOperator(&run.LoadedScenario{Scenario: &own})
 }
 
 func (p *pair) plan(s *side, paths []string) error {

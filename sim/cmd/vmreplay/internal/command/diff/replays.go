@@ -36,7 +36,7 @@ func bugIn(r *run.Result) *similar.KnownBug {
 }
 
 func (s *side) searchNearby(i int, asWritten *run.Result, bug *similar.KnownBug) similar.ScenarioReplay {
-	return similar.Search(asWritten, bug, func(sc *run.Story) *run.Result { return s.judge(i, sc, asWritten.Seed) })
+	return similar.Search(asWritten, bug, func(sc *run.LoadedScenario) *run.Result { return s.judge(i, sc, asWritten.Seed) })
 }
 
 // outcome says what the replays show about a fix.

@@ -125,7 +125,7 @@ func (c *comparison) addVerdict(of *scenariofiles.PlannedRun, both replays) {
 	broken := slices.IndexFunc(failed, func(k check.Result) bool {
 		return baseIsJudged && !slices.Contains(before.Failed(), k.Name) && !slices.Contains(before.UntracedChecks(), k.Name)
 	})
-	unexpected := slices.IndexFunc(failed, func(k check.Result) bool { return !slices.Contains(after.Story.Expected(of.Variant), k.Name) })
+	unexpected := slices.IndexFunc(failed, func(k check.Result) bool { return !slices.Contains(after.Scenario.Expected(of.Variant), k.Name) })
 	switch {
 	case after.Status != run.Judged:
 		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(after.Status), Detail: after.Detail, Schedule: fault.Schedule{}})

@@ -55,7 +55,7 @@ func (p *pair) writeSetups(ctx context.Context, c *WorkingChange, paths []string
 }
 
 // withOwnSetups returns a scenario that has given.operator with the CRDs, the installation and the samples of this revision.
-func (s *side) withOwnSetups(loaded *run.Story) (*run.Story, error) {
+func (s *side) withOwnSetups(loaded *run.LoadedScenario) (*run.LoadedScenario, error) {
 	if s.setups == s.selection.Setups {
 		return loaded, nil
 	}

@@ -58,7 +58,7 @@ func (s *side) run(i int, seed uint64) (*run.Result, error) {
 }
 
 // judge runs an adapted form of the scenario with the index i.
-func (s *side) judge(i int, sc *run.Story, seed uint64) *run.Result {
+func (s *side) judge(i int, sc *run.LoadedScenario, seed uint64) *run.Result {
 	c := &s.cases[i]
 	return simulator.Judge(s.session.T, sc, c.Variant, s.session.Reports.Options(c.Options(seed)))
 }
@@ -86,7 +86,7 @@ func without(all, others []objects.RepositoryObject) []objects.RepositoryObject 
 }
 
 // adapt compiles a scenario of the working tree with the CRDs and the installation of this revision.
-func (s *side) adapt(loaded *run.Story) (_ *run.Story, err error) {
+func (s *side) adapt(loaded *run.LoadedScenario) (_ *run.LoadedScenario, err error) {
 	if loaded.Expanded != nil && s.setups != "" {
 		return s.withOwnSetups(loaded)
 	}

@@ -15,7 +15,7 @@ func TestAnUntracedCheckProvesNothing(t *testing.T) {
 	e := engine.New(engine.Config{})
 	e.Quiesced(0, []protocol.Arrival{{Kind: protocol.Note, Process: "operator", Source: capability.NoteSource, Text: string(capability.QueueTracing)}})
 	lacking := runWith(check.Result{Name: "retries", OK: true, Vacuous: true})
-	lacking.Story.Expect = []check.Check{{Name: "retries", Demand: &check.RetriesBackOff{}}}
+	lacking.Scenario.Expect = []check.Check{{Name: "retries", Demand: &check.RetriesBackOff{}}}
 	lacking.Trace.MissingCapabilities = e.Trace().MissingCapabilities
 	failing := runWith(check.Result{Name: "retries"})
 	for name, c := range map[string]struct {

@@ -18,7 +18,7 @@
 //
 //  1. command/saved says whether an argument is the finding of a scenario, the finding of a suite, a trace or a path. The
 //     command's ArgumentRule refuses a type that the command does not take.
-//  2. The saved schedule runs. If it passes, nearby.Try goes on with similar schedules, longer delays included, because a
+//  2. The saved schedule runs. If it passes, similar.Try goes on with similar schedules, longer delays included, because a
 //     sleep can outlast the saved delay. For a suite, races/replay/sleeps.go then holds the late operation until after each
 //     longer pause. A probe has no similar schedules: probes/symptom.go looks for its symptom.
 //  3. ReplayStatus.Result in search/similar turns the outcome into a result for the record.

@@ -2,7 +2,7 @@
 // of the cluster. There is one informer per kind, shared by all its controllers,
 // and each can be stale independently of the others (kubevirt.md#informers).
 //
-// It depends on packages standin, facts and hotplug.
+// It depends on packages fakekit, facts and hotplug.
 package cache
 
 import (
@@ -37,7 +37,7 @@ func (o Options) Fork() bool { return !o.Stock }
 
 // A Cache holds what virt-controller's controllers share: the informer caches and the options.
 type Cache struct {
-	*fakekit.StandIn
+	*fakekit.Fake
 	Options
 	VMs        *fakekit.View[facts.VM]
 	VMIs       *fakekit.View[facts.VMI]
@@ -64,7 +64,7 @@ const (
 
 // Open starts the informers. It fails if the API server does not serve one of the kinds.
 func (c *Cache) Open(h Handlers) (err error) {
-	s := c.StandIn
+	s := c.Fake
 	watch(s, &err, &c.Migrations, facts.KindMigration, "", facts.ReadMigration, h.Migration)
 	watch(s, &err, &c.VMIs, facts.KindVMI, "", facts.ReadVMI, h.VMI)
 	// The pod informer watches only pods with this label.
@@ -84,7 +84,7 @@ func (c *Cache) Open(h Handlers) (err error) {
 }
 
 // watch starts the informer cache of one kind. It does nothing if *err is already set.
-func watch[T any](s *fakekit.StandIn, err *error, view **fakekit.View[T], kind, label string,
+func watch[T any](s *fakekit.Fake, err *error, view **fakekit.View[T], kind, label string,
 	read func(engine.Revision) *T, handle func(fakekit.Event[T])) {
 	if *err == nil {
 		*view, *err = fakekit.Watch(s, kind, apiserver.WatchOptions{LabelSelector: label}, read, handle)

@@ -32,7 +32,7 @@ func (p *reconciliation) syncAttachments() fakekit.Plan {
 		return p.deleteAttachments(obsolete, p.finish)
 	}
 	p.pods.ExpectCreations(p.key, 1, p.Gate.Elapsed())
-	return fakekit.Then(hotplug.CreatePod(p.StandIn, p.pod, wanted, nil), func(_ *apiserver.Object, failed error) fakekit.Plan {
+	return fakekit.Then(hotplug.CreatePod(p.Fake, p.pod, wanted, nil), func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.pods.CreationObserved(p.key)
 			return p.finish(&syncError{failedCreatePod, fmt.Errorf("creating an attachment pod: %w", failed)})

@@ -18,7 +18,7 @@ func (c *Controller) watchClaims(vmi *facts.VMI) {
 	if c.claims != nil || vmi == nil || !hotplug.IsUsedBy(vmi) {
 		return
 	}
-	c.claims, c.claimsErr = fakekit.Watch(c.StandIn, fakekit.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim], c.claimChanged)
+	c.claims, c.claimsErr = fakekit.Watch(c.Fake, fakekit.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim], c.claimChanged)
 }
 
 func (c *Controller) claimChanged(ev fakekit.Event[corev1.PersistentVolumeClaim]) {

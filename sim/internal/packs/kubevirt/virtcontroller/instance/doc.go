@@ -9,5 +9,5 @@
 // Of the volumes, it models only hot-plugged claims (kubevirt.md#hot-plugged-volumes). It does not model
 // topology hints, backend storage, or CPU and memory hotplug in progress.
 //
-// It depends on packages standin, facts, hotplug, cache and launcher.
+// It depends on packages fakekit, facts, hotplug, cache and launcher.
 package instance

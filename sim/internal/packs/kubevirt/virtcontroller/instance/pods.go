@@ -113,7 +113,7 @@ func (p *reconciliation) createPod() fakekit.Plan {
 		}
 	}
 	p.Controller.pods.ExpectCreations(p.key, 1, p.Gate.Elapsed())
-	w := launcher.Render(p.vmi, p.container(), "").Create(p.StandIn)
+	w := launcher.Render(p.vmi, p.container(), "").Create(p.Fake)
 	return fakekit.Then(w, func(created *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.Controller.pods.CreationObserved(p.key)

@@ -2,7 +2,7 @@
 // that VMs run in from a VMI's current spec (kubevirt.md#launcher-pods).
 // Both the VMI controller and the migration controller create such pods.
 //
-// It depends on packages standin and facts.
+// It depends on packages fakekit and facts.
 package launcher
 
 import (
@@ -63,7 +63,7 @@ func Render(vmi *facts.VMI, container, image string) *Template {
 func Prefix(vmi *facts.VMI) string { return "virt-launcher-" + vmi.Ref.Name + "-" }
 
 // Create returns the write that creates the pod.
-func (t *Template) Create(s *fakekit.StandIn) fakekit.Write {
+func (t *Template) Create(s *fakekit.Fake) fakekit.Write {
 	prefix := Prefix(t.vmi)
 	return s.Create(engine.Ref{Kind: fakekit.KindPod, Namespace: t.vmi.Ref.Namespace, Name: prefix}, map[string]any{
 		"apiVersion": "v1", "kind": fakekit.KindPod,

@@ -9,5 +9,5 @@
 // It does not model DataVolumes, instance types, hot-plugged interfaces, memory dumps,
 // the firmware UUID, or adopting the generation of VMIs that predate the controller.
 //
-// It depends on packages standin, facts, hotplug, cache and launcher.
+// It depends on packages fakekit, facts, hotplug, cache and launcher.
 package machine

@@ -89,7 +89,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	}
 	for _, pause := range []time.Duration{pause, min(pause, short), 0} { // a long pause may exceed a timeout of the test
 		if settled := a.Run(a.Paused(plain, pause)); a.GetsFurther(a.TestIn(settled)) {
-			return controlLasting(a, a.Paused(a.Schedule, pause), a.StoryIn(settled))
+			return controlLasting(a, a.Paused(a.Schedule, pause), a.ScenarioIn(settled))
 		}
 	}
 	return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"no control run passes"}}
@@ -98,7 +98,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 // controlLasting judges a failure that waiting does not cure. patient is the schedule with the wait, and passing is a run
 // with the same wait and no fault.
 func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun) analysis.ControlVerdict {
-	stuck := a.StoryIn(a.Run(patient))
+	stuck := a.ScenarioIn(a.Run(patient))
 	quiet := runquery.QuietSince(stuck)
 	wrong := runquery.StateDifference(stuck, passing)
 	stays := fmt.Sprintf("the state is still wrong %v after the fault", runquery.Rounded(stuck.End-quiet))
@@ -145,7 +145,7 @@ func isOnlyTestLate(s races.Schedule) bool {
 // controlWrites continues controlLasting. It asks whether the test's own writes have led to the wrong state. stays is the
 // evidence so far.
 func controlWrites(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun, stays []string) analysis.ControlVerdict {
-	stuck := a.StoryIn(a.Run(patient))
+	stuck := a.ScenarioIn(a.Run(patient))
 	wrong := runquery.StateDifference(stuck, passing)
 	slowsOnlyTest := isOnlyTestLate(a.Schedule)
 	short := a.ShortPause()

@@ -21,7 +21,7 @@ func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.Cont
 	faulted := cmp.Or(runquery.First(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		runquery.First(all, func(o *suite.Operation) bool { return runquery.HasFault(o) && !o.ByTest() }), runquery.First(all, runquery.HasFault))
 	assertion := races.FailedAssertion(r)
-	failing, passing := a.StoryIn(a.Result), a.StoryIn(a.Run(a.Plain(a.Schedule)))
+	failing, passing := a.ScenarioIn(a.Result), a.ScenarioIn(a.Run(a.Plain(a.Schedule)))
 	surplus := runquery.SurplusCreate(failing, passing)
 	f := races.ForIdentity(a.Failing.Failure)
 	var blamed races.BlamedCode

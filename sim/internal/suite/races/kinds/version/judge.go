@@ -27,7 +27,7 @@ func (VersionKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if !a.GetsFurther(ordered) {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"no control run passes"}}
 	}
-	if o := firstDifference(a.StoryIn(a.Result), a.StoryIn(result)); o != nil && !o.ByTest() {
+	if o := firstDifference(a.ScenarioIn(a.Result), a.ScenarioIn(result)); o != nil && !o.ByTest() {
 		return judgeController(a, o)
 	}
 	const same = "until the failure, the controllers make the same requests in both runs"

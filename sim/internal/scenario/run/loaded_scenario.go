@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
-// A Story is a compiled scenario. It is immutable, so concurrent runs may share it.
-type Story struct {
+// A LoadedScenario is a compiled scenario. It is immutable, so concurrent runs may share it.
+type LoadedScenario struct {
 	*scenario.Scenario
 	simulator *Simulator
 	compiled  Compiled
@@ -21,7 +21,7 @@ type Story struct {
 // WholeCluster stands in a list of fakes for all components of a working cluster, with its nodes and its storage class.
 const WholeCluster = "cluster"
 
-// Compiled holds the parts of a Story that only package simulator reads, such as its fakes.
+// Compiled holds the parts of a LoadedScenario that only package simulator reads, such as its fakes.
 type Compiled interface {
 	// SharesJitter reports whether all runs in this process draw the jitter of their retries from one source.
 	SharesJitter() bool
@@ -29,20 +29,20 @@ type Compiled interface {
 	HasRealNeighbour() bool
 }
 
-// NewStory returns the Story of a scenario that a simulator has compiled.
-func NewStory(s *scenario.Scenario, by *Simulator, c Compiled) *Story {
-	return &Story{Scenario: s, simulator: by, compiled: c}
+// NewLoadedScenario returns the LoadedScenario of a scenario that a simulator has compiled.
+func NewLoadedScenario(s *scenario.Scenario, by *Simulator, c Compiled) *LoadedScenario {
+	return &LoadedScenario{Scenario: s, simulator: by, compiled: c}
 }
 
-// WithText returns a copy of a Story that keeps the text from which it was loaded, because that file will be replaced.
-func (s *Story) WithText(text []byte) *Story {
+// WithText returns a copy of a LoadedScenario that keeps the text from which it was loaded, because that file will be replaced.
+func (s *LoadedScenario) WithText(text []byte) *LoadedScenario {
 	own := *s
 	own.text = text
 	return &own
 }
 
-// FileText returns the text of a Story's file.
-func (s *Story) FileText() ([]byte, error) {
+// FileText returns the text of a LoadedScenario's file.
+func (s *LoadedScenario) FileText() ([]byte, error) {
 	if s.Expanded != nil {
 		return s.Expanded, nil
 	}
@@ -53,13 +53,13 @@ func (s *Story) FileText() ([]byte, error) {
 }
 
 // Compiled returns the parts that NewStory was given.
-func (s *Story) Compiled() Compiled { return s.compiled }
+func (s *LoadedScenario) Compiled() Compiled { return s.compiled }
 
 // Simulator returns the simulator that compiled the scenario.
-func (s *Story) Simulator() *Simulator { return s.simulator }
+func (s *LoadedScenario) Simulator() *Simulator { return s.simulator }
 
 // Variants returns the variants of the scenario's controllers. The first is unpatched.
-func (s *Story) Variants() []string {
+func (s *LoadedScenario) Variants() []string {
 	if s.Type() == "" {
 		return []string{scenario.Alone}
 	}
@@ -67,7 +67,7 @@ func (s *Story) Variants() []string {
 }
 
 // Expected returns the sorted names of the checks that a variant is expected to fail.
-func (s *Story) Expected(variant string) []string {
+func (s *LoadedScenario) Expected(variant string) []string {
 	for _, r := range s.Verdicts.Red {
 		if r.Variant == variant {
 			return slices.Sorted(slices.Values(r.Checks))
@@ -78,7 +78,7 @@ func (s *Story) Expected(variant string) []string {
 
 // CanOverlap reports whether all of the scenario's controllers are built from source trees. Most of its
 // runs can then proceed concurrently in one process.
-func (s *Story) CanOverlap() bool {
+func (s *LoadedScenario) CanOverlap() bool {
 	sharesJitter := s.compiled != nil && s.compiled.SharesJitter()
 	return !sharesJitter && !slices.ContainsFunc(s.Controllers, func(c scenario.Controller) bool { return c.Type != TypeTree })
 }

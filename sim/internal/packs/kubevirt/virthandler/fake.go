@@ -6,9 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/launcherpods"
 )
 
-// StandIn defines the fake virt-handlers for use in scenarios. Their launchers run in the fake
+// Fake defines the fake virt-handlers for use in scenarios. Their launchers run in the fake
 // kubelet's pods.
-var StandIn = fakekit.Define(fakekit.Definition{Name: "virt-handler", Process: ProcessName, Stage: fakekit.ControlPlane},
+var Fake = fakekit.Define(fakekit.Definition{Name: "virt-handler", Process: ProcessName, Stage: fakekit.ControlPlane},
 	Options{Latency: DefaultLatency, Prepare: DefaultPrepare, Transfer: DefaultTransfer, Start: DefaultStart, Shutdown: DefaultShutdown},
 	func(s *fakekit.Site, o Options) (fakekit.Process, error) {
 		o.Launchers = launchersOn(fakekit.Offered[*kubelet.Kubelet](s))

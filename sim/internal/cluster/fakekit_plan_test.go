@@ -13,48 +13,48 @@ import (
 
 var absent = engine.Ref{Kind: "ConfigMap", Namespace: "default", Name: "absent"}
 
-func TestStandInRun(t *testing.T) {
+func TestFakeRun(t *testing.T) {
 	set := func(value string) map[string]any { return map[string]any{"data": map[string]any{"a": value}} }
-	type writes func(s *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write
+	type writes func(s *clustertest.Stage, p *fakekit.Fake) []fakekit.Write
 	for _, c := range []struct {
 		name   string
 		writes writes
 		want   []string
 		fails  bool
 	}{
-		{"one write after the other, 1 ms each", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"one write after the other, 1 ms each", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			return []fakekit.Write{p.PatchMerge(configMap, set("2"), ""), p.PatchMerge(configMap, set("3"), "")}
 		}, []string{"1ms part: patch ConfigMap default/one #1", "2ms part: patch ConfigMap default/one #2"}, false},
-		{"a failure ends the plan", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"a failure ends the plan", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			return []fakekit.Write{p.PatchMerge(absent, set("2"), ""), p.PatchMerge(configMap, set("3"), "")}
 		}, []string{"1ms part: patch ConfigMap default/absent #1 => 404 NotFound"}, true},
-		{"with Continue, the failure is reported at the end", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"with Continue, the failure is reported at the end", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			first := p.PatchMerge(absent, set("2"), "")
 			first.Continue = true
 			return []fakekit.Write{first, p.PatchMerge(configMap, set("3"), "")}
 		}, []string{"1ms part: patch ConfigMap default/absent #1 => 404 NotFound", "2ms part: patch ConfigMap default/one #1"}, true},
-		{"deleting what is gone is no failure", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"deleting what is gone is no failure", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			return []fakekit.Write{p.Delete(absent, "", nil)}
 		}, []string{"1ms part: delete ConfigMap default/absent #1 => 404 NotFound"}, false},
-		{"a stale update conflicts", func(s *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"a stale update conflicts", func(s *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			stale := fakekit.Edit(s.Object("ConfigMap", "default/one"))
 			s.Patch("ConfigMap", "default/one", "", "data: {a: other}")
 			return []fakekit.Write{p.Update(configMap, stale, "")}
 		}, []string{"1ms part: update ConfigMap default/one #1 => 409 Conflict"}, true},
-		{"a live patch never conflicts", func(s *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"a live patch never conflicts", func(s *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			s.Patch("ConfigMap", "default/one", "", "data: {a: other}")
 			return []fakekit.Write{p.PatchLive(configMap, "uid-1", "", func(content map[string]any) bool {
 				fakekit.Set(content, "live", "data", "a")
 				return true
 			})}
 		}, []string{"1ms part: patch ConfigMap default/one #1"}, false},
-		{"a live patch fails for a recreated object", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"a live patch fails for a recreated object", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			return []fakekit.Write{p.PatchLive(configMap, "uid-0", "", func(map[string]any) bool { return true })}
 		}, []string{"1ms part: patch ConfigMap default/one #1 => 404 NotFound"}, true},
-		{"a JSON patch with a failing test", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"a JSON patch with a failing test", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			return []fakekit.Write{p.PatchJSON(configMap, fakekit.Replace("/data/a", "9", "2"), "")}
 		}, []string{"1ms part: patch ConfigMap default/one #1 => 422 Invalid"}, true},
-		{"a JSON patch with a passing test", func(_ *clustertest.Stage, p *fakekit.StandIn) []fakekit.Write {
+		{"a JSON patch with a passing test", func(_ *clustertest.Stage, p *fakekit.Fake) []fakekit.Write {
 			return []fakekit.Write{p.PatchJSON(configMap, fakekit.Replace("/data/a", "1", "2"), "")}
 		}, []string{"1ms part: patch ConfigMap default/one #1"}, false},
 	} {
@@ -75,8 +75,8 @@ func TestStandInRun(t *testing.T) {
 	}
 }
 
-// TestStandInPoints checks the names by which traces and fault schedules refer to writes.
-func TestStandInPoints(t *testing.T) {
+// TestFakePoints checks the names by which traces and fault schedules refer to writes.
+func TestFakePoints(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(`
 apiVersion: v1

@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
-// TestStandInExpectations checks that expectations time out after 5 minutes, and that a newer one replaces
+// TestFakeExpectations checks that expectations time out after 5 minutes, and that a newer one replaces
 // an older one.
-func TestStandInExpectations(t *testing.T) {
+func TestFakeExpectations(t *testing.T) {
 	const key, pod = "default/vm", "default/pod"
 	for _, c := range []struct {
 		name                          string

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
-// TestStandInBackoff checks the default back-off: 5 ms, doubling up to 1000 s.
-func TestStandInBackoff(t *testing.T) {
+// TestFakeBackoff checks the default back-off: 5 ms, doubling up to 1000 s.
+func TestFakeBackoff(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		n    int
@@ -34,7 +34,7 @@ func TestStandInBackoff(t *testing.T) {
 }
 
 // record returns a queue that logs the time and key of each reconcile.
-func record(s *clustertest.Stage, p *fakekit.StandIn, o fakekit.QueueOptions, plan func(key string) fakekit.Plan) (*fakekit.Queue, *[]string) {
+func record(s *clustertest.Stage, p *fakekit.Fake, o fakekit.QueueOptions, plan func(key string) fakekit.Plan) (*fakekit.Queue, *[]string) {
 	var log []string
 	o.Kind = "ConfigMap"
 	q := p.NewQueue(o, func(key string) fakekit.Plan {
@@ -46,7 +46,7 @@ func record(s *clustertest.Stage, p *fakekit.StandIn, o fakekit.QueueOptions, pl
 
 func nothing(string) fakekit.Plan { return fakekit.Plan{} }
 
-func TestStandInQueue(t *testing.T) {
+func TestFakeQueue(t *testing.T) {
 	failures := 0
 	for _, c := range []struct {
 		name string
@@ -96,8 +96,8 @@ func TestStandInQueue(t *testing.T) {
 	}
 }
 
-// TestStandInQueueAddWhileBusy checks that a key added during its own reconcile is requeued once.
-func TestStandInQueueAddWhileBusy(t *testing.T) {
+// TestFakeQueueAddWhileBusy checks that a key added during its own reconcile is requeued once.
+func TestFakeQueueAddWhileBusy(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
 	write := p.PatchMerge(configMap, map[string]any{"data": map[string]any{"b": "1"}}, "")
@@ -135,8 +135,8 @@ func TestQueueWaitsForCaches(t *testing.T) {
 	}
 }
 
-// TestStandInStop checks that a killed process drops all its pending work.
-func TestStandInStop(t *testing.T) {
+// TestFakeStop checks that a killed process drops all its pending work.
+func TestFakeStop(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
 	q, log := record(s, p, fakekit.QueueOptions{Latency: time.Second}, nothing)

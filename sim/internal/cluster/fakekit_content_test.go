@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
-func TestStandInReaders(t *testing.T) {
+func TestFakeReaders(t *testing.T) {
 	content := map[string]any{
 		"s": "text", "b": true, "i": int64(3), "f": 4.0, "t": "2030-01-01T00:00:01Z",
 		"m":    map[string]any{"s": "inner"},
@@ -71,7 +71,7 @@ func TestEditSharesNothingThatChanges(t *testing.T) {
 	}
 }
 
-func TestStandInSetCondition(t *testing.T) {
+func TestFakeSetCondition(t *testing.T) {
 	early := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	late := early.Add(time.Hour)
 	content := map[string]any{}
@@ -103,7 +103,7 @@ func TestStandInSetCondition(t *testing.T) {
 	}
 }
 
-func TestStandInEqual(t *testing.T) {
+func TestFakeEqual(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		a, b any

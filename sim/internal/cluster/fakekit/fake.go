@@ -30,9 +30,9 @@ type Host struct {
 	API  API
 }
 
-// A StandIn is the process of one fake. Stop drops all its pending work, as when a process is
+// A Fake is the process of one fake. Stop drops all its pending work, as when a process is
 // killed.
-type StandIn struct {
+type Fake struct {
 	Host
 	// Process is the fake's process name in traces and fault schedules: "kube-scheduler".
 	Process string
@@ -46,13 +46,13 @@ type StandIn struct {
 }
 
 // New returns an idle process.
-func New(h Host, process string) *StandIn {
-	return &StandIn{Host: h, Process: process, pending: map[uint64]func(){}}
+func New(h Host, process string) *Fake {
+	return &Fake{Host: h, Process: process, pending: map[uint64]func(){}}
 }
 
 // Stop kills the process: it closes its watches and drops its timers, queued keys and pending
 // writes. It may be called more than once.
-func (s *StandIn) Stop() {
+func (s *Fake) Stop() {
 	s.stopped = true
 	for _, stop := range s.feeds {
 		stop()
@@ -66,7 +66,7 @@ func (s *StandIn) Stop() {
 
 // After schedules a step named p after delay, and calls run when the engine executes that step. The
 // returned function cancels the step and may be called at any time.
-func (s *StandIn) After(p engine.Point, delay time.Duration, run func() engine.Outcome) (cancel func()) {
+func (s *Fake) After(p engine.Point, delay time.Duration, run func() engine.Outcome) (cancel func()) {
 	return s.schedule(p, run, func(p engine.Point, run func() engine.Outcome) func() {
 		return s.Gate.After(p, delay, run)
 	})
@@ -74,7 +74,7 @@ func (s *StandIn) After(p engine.Point, delay time.Duration, run func() engine.O
 
 // Timer schedules a step, like After, for one of the process's own timers. detail names the timer
 // in the trace, as in "pending target pod timeout 900s".
-func (s *StandIn) Timer(ref engine.Ref, detail string, delay time.Duration, run func()) (cancel func()) {
+func (s *Fake) Timer(ref engine.Ref, detail string, delay time.Duration, run func()) (cancel func()) {
 	p := engine.Point{Verb: engine.VerbTimer, Kind: ref.Kind, Object: ref.Key(), Detail: detail}
 	return s.After(p, delay, func() engine.Outcome {
 		run()
@@ -85,11 +85,11 @@ func (s *StandIn) Timer(ref engine.Ref, detail string, delay time.Duration, run 
 // OK is the outcome of a successful step.
 const OK = "ok"
 
-func (s *StandIn) submit(p engine.Point, run func() engine.Outcome) {
+func (s *Fake) submit(p engine.Point, run func() engine.Outcome) {
 	s.schedule(p, run, s.Gate.Submit)
 }
 
-func (s *StandIn) schedule(p engine.Point, run func() engine.Outcome,
+func (s *Fake) schedule(p engine.Point, run func() engine.Outcome,
 	raise func(engine.Point, func() engine.Outcome) func()) (cancel func()) {
 	if s.stopped {
 		return func() {}
@@ -110,7 +110,7 @@ func (s *StandIn) schedule(p engine.Point, run func() engine.Outcome,
 }
 
 // synced records that one more of the process's caches has received its initial state.
-func (s *StandIn) synced() {
+func (s *Fake) synced() {
 	s.unsynced--
 	for _, q := range s.queues {
 		q.start()

@@ -20,7 +20,7 @@ func readConfig(r engine.Revision) *config {
 	return &config{r.Ref().Name, fakekit.String(c, "metadata", "labels", "team"), fakekit.String(c, "data", "a")}
 }
 
-func watchConfigMaps(t *testing.T, p *fakekit.StandIn, handle func(fakekit.Event[config])) *fakekit.View[config] {
+func watchConfigMaps(t *testing.T, p *fakekit.Fake, handle func(fakekit.Event[config])) *fakekit.View[config] {
 	t.Helper()
 	v, err := fakekit.Watch(p, "ConfigMap", apiserver.WatchOptions{}, readConfig, handle)
 	if err != nil {
@@ -29,7 +29,7 @@ func watchConfigMaps(t *testing.T, p *fakekit.StandIn, handle func(fakekit.Event
 	return v
 }
 
-func TestStandInView(t *testing.T) {
+func TestFakeView(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapTwo)
 	var events []string
@@ -83,8 +83,8 @@ func TestStandInView(t *testing.T) {
 	}
 }
 
-// TestStandInViewIndexLater checks that an index includes the objects that existed before it was added.
-func TestStandInViewIndexLater(t *testing.T) {
+// TestFakeViewIndexLater checks that an index includes the objects that existed before it was added.
+func TestFakeViewIndexLater(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne + "\n---\n" + configMapTwo)
 	v := watchConfigMaps(t, p, nil)
@@ -98,7 +98,7 @@ func TestStandInViewIndexLater(t *testing.T) {
 	}
 }
 
-func TestStandInWatchUnknownKind(t *testing.T) {
+func TestFakeWatchUnknownKind(t *testing.T) {
 	_, p := newProcess(t)
 	if _, err := fakekit.Watch(p, "Unicorn", apiserver.WatchOptions{}, readConfig, nil); err == nil {
 		t.Error("want an error for a kind that is not served")

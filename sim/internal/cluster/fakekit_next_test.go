@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
-// TestStandInNext checks that Plan.Next receives the result of the writes, and that the key stays busy
+// TestFakeNext checks that Plan.Next receives the result of the writes, and that the key stays busy
 // until the last plan is done.
-func TestStandInNext(t *testing.T) {
+func TestFakeNext(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
 	set := func(value string) fakekit.Write {

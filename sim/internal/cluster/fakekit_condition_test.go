@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
-func TestStandInUpdateCondition(t *testing.T) {
+func TestFakeUpdateCondition(t *testing.T) {
 	at := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	one := fakekit.NewCondition(at, "A", "True", "R", "m")
 	for _, c := range []struct {
@@ -38,7 +38,7 @@ func TestStandInUpdateCondition(t *testing.T) {
 	}
 }
 
-func TestStandInRemoveCondition(t *testing.T) {
+func TestFakeRemoveCondition(t *testing.T) {
 	content := map[string]any{}
 	for _, kind := range []string{"A", "B"} {
 		fakekit.SetCondition(content, time.Time{}, kind, "True", "", "")

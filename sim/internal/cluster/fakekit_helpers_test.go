@@ -9,7 +9,7 @@ import (
 )
 
 // newProcess returns a process in an empty test cluster.
-func newProcess(t *testing.T) (*clustertest.Stage, *fakekit.StandIn) {
+func newProcess(t *testing.T) (*clustertest.Stage, *fakekit.Fake) {
 	s := clustertest.New(t, nil)
 	return s, fakekit.New(s.Host(), "part")
 }
