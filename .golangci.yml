@@ -39,14 +39,12 @@ linters:
           deny:
             - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
               desc: a controller under test must not import the simulator
-            - pkg: github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver
-              desc: a controller under test must not import the simulator
             - pkg: github.com/vmreplay/vmreplay/sim/internal/cluster
               desc: a controller under test must not import the simulator
         command:
-          files: ["**/sim/cmd/vmreplay/*.go", "!$test"]
+          files: ["**/sim/cmd/vmreplay/*.go", "**/sim/cmd/vmreplay/internal/{cli,cmdline,servecmd,terminal,testcmd}/*.go", "!$test"]
           deny:
-            - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
+            - pkg: github.com/vmreplay/vmreplay/sim/internal/engine$
               desc: the command only parses flags and prints; running scenarios belongs in sim/internal
             - pkg: github.com/vmreplay/vmreplay/sim/internal/scenario/check
               desc: the command only parses flags and prints; evaluating runs belongs in sim/internal
@@ -137,14 +135,14 @@ linters:
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
       # Only the simulator itself must avoid the wall clock. Code that runs inside a
       # synctest bubble uses package time, which is virtual there.
-      - path-except: ^sim/(engine|apiserver|cluster|story|report|internal/(run|oracle|simulator|finding|search/(loop|looptest|simulate|faults)|history/(generate|values|upgrade|behaviour|setup/(supply|diagnose))))/|^sim/internal/history/[^/]*$
+      - path-except: ^sim/(apiserver|internal/(engine|cluster|scenario|finding|search/(loop|looptest|simulate|faults)|history/(generate|values|upgrade|behaviour|setup/(supply|diagnose))))/|^sim/internal/history/[^/]*$
         linters: [forbidigo]
         text: engine's clock
       # serve and confirm run a cluster in real time, and time limits follow the wall clock.
-      - path: ^sim/internal/(simulator/(live\.go$|envtest/|realtime/)|run/stop/)
+      - path: ^sim/internal/(cluster/envtest/|scenario/(simulator/(live\.go$|realtime/)|run/stop/))
         linters: [forbidigo]
         text: engine's clock
-      - path: ^(hack|sim/cmd)/
+      - path: ^(hack/|sim/cmd/vmreplay/[^/]*$)
         linters: [forbidigo]
         text: io.Writer
 

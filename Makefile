@@ -19,7 +19,7 @@ export GOTOOLCHAIN ?= local
 GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # go test starts packages in this order, and runs each once. The slowest come first, so that none of them ends alone.
-PACKAGES ?= ./sim/cmd/... ./sim/cmd/vmreplay/internal/compat ./sim/internal/agent ./sim/internal/build/checkout ./sim/internal/packs ./...
+PACKAGES ?= ./sim/cmd/... ./sim/internal/agent ./sim/internal/build/checkout ./sim/internal/packs ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
 # The number of bats files that run at a time.
 JOBS ?= 3

@@ -35,4 +35,6 @@
 //   - fsnotify waits in the kernel, so libraries/fsnotify replaces the whole package. It has the same API, and compares
 //     snapshots of the watched files. Package filewatch makes it scan when all goroutines are blocked and package os has counted a
 //     change. In a binding that does not call lockstep.Main, and outside a run, it polls every 100 ms.
+//   - checkout runs scenarios against the operator in a source tree, with the user's patch sets.
+//   - project reads and writes vmreplay.yaml.
 package build

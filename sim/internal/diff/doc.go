@@ -11,7 +11,7 @@
 // The subfolders are:
 //
 //   - effect answers for each changed function whether it behaves differently.
-//   - approach searches for the cases that reach the change.
+//   - reach searches for the cases that reach the change.
 //   - specs runs the author's tests on both revisions.
 //
 // # What counts as a change

@@ -1,5 +1,3 @@
-// Package packs lists the packs, the product plugins, that ship with this module. No other package
-// imports all of them.
 package packs
 
 import (

@@ -13,10 +13,10 @@ import (
 )
 
 // simDir is the folder of package sim.
-const simDir = ".."
+const simDir = "../.."
 
 // productAware lists the folders of sim that may name a product.
-var productAware = []string{"packs", "cmd", "conformance"}
+var productAware = []string{"packs/", "internal/packs/", "cmd/"}
 
 // productWords returns the names of the packs and of their kinds, processes and controllers, in lower case, and a
 // pattern that matches them at the start of a word.
@@ -46,8 +46,8 @@ func productWords() (words []string, _ *regexp.Regexp) {
 func TestGeneralPackagesNameNoProduct(t *testing.T) {
 	words, products := productWords()
 	err := fs.WalkDir(os.DirFS(simDir), ".", func(name string, _ fs.DirEntry, err error) error {
-		folder, _, _ := strings.Cut(name, "/")
-		if err != nil || slices.Contains(productAware, folder) || path.Ext(name) != ".go" {
+		isAware := slices.ContainsFunc(productAware, func(folder string) bool { return strings.HasPrefix(name, folder) })
+		if err != nil || isAware || path.Ext(name) != ".go" {
 			return err
 		}
 		text, err := os.ReadFile(simDir + "/" + name)

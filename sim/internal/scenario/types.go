@@ -1,12 +1,3 @@
-// Package scenario (an implementation detail of vmreplay) defines the scenario language and loads scenarios from YAML
-// files. Errors give the position and the reason.
-//
-// Package syntax reads, documents and writes individual fields. Each event, check and fault is one
-// file in package event, check or fault. It registers itself in that package's keyword table, which
-// drives the loader, the JSON schema and vmreplay explain. To add a keyword, write such a file with
-// an example, and a test.
-//
-// A Catalog supplies the kinds, controllers, fakes and settings that a scenario can refer to.
 package scenario
 
 import (

@@ -1,5 +1,5 @@
-// Package checkout (an implementation detail of vmreplay) runs scenarios against a controller in its own source tree,
-// optionally with a series of patches, and reports which patch fixes which scenario.
+// Package checkout runs scenarios against a controller in its own source tree, optionally with a series of patches, and
+// reports which patch fixes which scenario.
 //
 // The tree is never modified. A Subject compiles the package's test binary with `go test -c
 // -overlay`. The overlay adds lockstep as a package of the tree's own module, puts the binding (a

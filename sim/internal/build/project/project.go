@@ -1,5 +1,5 @@
-// Package project (an implementation detail of vmreplay) reads and writes vmreplay.yaml. The file holds what commands
-// would otherwise need flags for: the source trees of the controllers, the CRDs, and the location of the scenarios.
+// Package project reads and writes vmreplay.yaml. The file holds what commands would otherwise need flags for: the source
+// trees of the controllers, the CRDs, and the location of the scenarios.
 package project
 
 import (

@@ -1,6 +1,5 @@
-// Package clustertest (an implementation detail of vmreplay) is the test harness for fakes: an engine without
-// processes, an API server, and helpers that load objects and read the trace. Only tests import it, and it imports no
-// fake.
+// Package clustertest is the test harness for fakes: an engine without processes, an API server, and helpers that load
+// objects and read the trace. Only tests import it, and it imports no fake.
 package clustertest
 
 import (

@@ -1,6 +1,6 @@
-// Package codec (an implementation detail of vmreplay) caches decoded objects for in-process clients. A search executes
-// thousands of runs, in which a controller mostly reads the same objects, and copying an object is far cheaper than
-// decoding it. A new revision of an object is mostly made of the parts of earlier ones.
+// Package codec caches decoded objects for in-process clients. A search executes thousands of runs, in which a controller
+// mostly reads the same objects, and copying an object is far cheaper than decoding it. A new revision of an object is mostly
+// made of the parts of earlier ones.
 package codec
 
 import (

@@ -1,5 +1,5 @@
-// Package controllers (an implementation detail of vmreplay) runs the real, unmodified controllers of
-// kube-controller-manager as programs of a run. To add one, add a line to table.
+// Package controllers runs the real, unmodified controllers of kube-controller-manager as programs of a run. To add one, add
+// a line to table.
 //
 // Each controller is a separate process, so it can be delayed or crashed on its own. It starts when
 // the first object appears that needs it. This package, sim/internal/cluster/apiserver and the scheduler are the

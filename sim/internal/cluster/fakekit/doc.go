@@ -1,6 +1,5 @@
-// Package fakekit (an implementation detail of vmreplay) provides the building blocks of fakes, the simulated cluster
-// components: views (caches that can be as stale as an informer's), work queues with back-off, plans (sequences of API
-// writes), and timers.
+// Package fakekit provides the building blocks of fakes, the simulated cluster components: views (caches that can be as stale
+// as an informer's), work queues with back-off, plans (sequences of API writes), and timers.
 //
 // A fake runs inside the simulation engine. It starts no goroutine, never blocks and never reads
 // the real clock. Everything that it does is a step that the engine schedules (a decision), with a

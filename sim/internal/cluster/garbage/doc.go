@@ -1,4 +1,4 @@
-// Package garbage (an implementation detail of vmreplay) fakes the garbage collector of kube-controller-manager.
+// Package garbage fakes the garbage collector of kube-controller-manager.
 //
 // The real collector caches every kind, which would cost over a hundred requests per run, and
 // processes dependents in map order. The fake observes writes directly and takes steps only for

@@ -1,5 +1,5 @@
-// Package kubelet (an implementation detail of vmreplay) fakes the kubelets of all nodes. It starts the containers of
-// bound pods, reports their status, and terminates deleted pods. The kubelet of an unreachable node is silent.
+// Package kubelet fakes the kubelets of all nodes. It starts the containers of bound pods, reports their status, and
+// terminates deleted pods. The kubelet of an unreachable node is silent.
 //
 // A worker handles one pod's network, deadline and termination. The pod's containers form groups,
 // and each group pulls, starts, is probed and restarts independently, as a Behaviour specifies.

@@ -1,5 +1,5 @@
-// Package latency (an implementation detail of vmreplay) defines the latencies of cluster components in three profiles:
-// fast, usual and loaded. docs/reference/cluster.md#latencies gives the sources of the figures.
+// Package latency defines the latencies of cluster components in three profiles: fast, usual and loaded.
+// docs/reference/cluster.md#latencies gives the sources of the figures.
 package latency
 
 import (

@@ -1,6 +1,6 @@
-// Package stages (an implementation detail of vmreplay) fakes components that only change an object after a delay. It
-// runs files in KWOK's Stage format, which specify the objects to select, the delay, and the change. Existing KWOK
-// stages work unchanged, except that template functions that cannot be deterministic are rejected.
+// Package stages fakes components that only change an object after a delay. It runs files in KWOK's Stage format, which
+// specify the objects to select, the delay, and the change. Existing KWOK stages work unchanged, except that template
+// functions that cannot be deterministic are rejected.
 //
 // Unlike in KWOK, a pending stage is cancelled if its object changes so that no stage matches, and
 // impersonation has no effect.

@@ -1,5 +1,5 @@
-// Package report (an implementation detail of vmreplay) formats the results of runs as a table, a matrix, Markdown,
-// GitHub annotations, JSON or JUnit XML. It does not run anything: callers fill in the Results.
+// Package report formats the results of runs as a table, a matrix, Markdown, GitHub annotations, JSON or JUnit XML. It does
+// not run anything: callers fill in the Results.
 //
 // All writers are deterministic. The same results give the same bytes, in the order of the results.
 package report

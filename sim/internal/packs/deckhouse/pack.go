@@ -1,5 +1,5 @@
-// Package deckhouse (an implementation detail of vmreplay) is the pack for Deckhouse virtualization. It has
-// Deckhouse's kinds and a model of the controller that creates a KubeVirt VirtualMachine for each Deckhouse one.
+// Package deckhouse is the pack for Deckhouse virtualization. It has Deckhouse's kinds and a model of the controller that
+// creates a KubeVirt VirtualMachine for each Deckhouse one.
 //
 // deckhouse.md in this folder describes the behaviour that the pack imitates.
 package deckhouse

@@ -1,5 +1,4 @@
-// Package kubevirt (an implementation detail of vmreplay) is the pack for KubeVirt. It has KubeVirt's kinds and fakes of
-// its controllers.
+// Package kubevirt is the pack for KubeVirt. It has KubeVirt's kinds and fakes of its controllers.
 //
 // kubevirt.md in this folder describes the behaviour that the pack imitates.
 package kubevirt

@@ -1,6 +1,5 @@
-// Package mutants (an implementation detail of vmreplay) tests whether the search finds bugs that it was not designed
-// for. It plants small bugs in the migration controller (variant wake) and the VM controller (variant level), and
-// searches for each.
+// Package mutants tests whether the search finds bugs that it was not designed for. It plants small bugs in the migration
+// controller (variant wake) and the VM controller (variant level), and searches for each.
 //
 // A mutant replaces one piece of a controller's source. A build overlay compiles all mutants into
 // one vmreplay binary, where an environment variable enables one of them; the sources in the

@@ -1,5 +1,5 @@
-// Package ovn (an implementation detail of vmreplay) is the pack for Kube-OVN. It has fakes of the OVN northbound
-// database and ovn-controller, and a model of the handler that updates a VM's port during a migration.
+// Package ovn is the pack for Kube-OVN. It has fakes of the OVN northbound database and ovn-controller, and a model of the
+// handler that updates a VM's port during a migration.
 //
 // kube-ovn.md in this folder describes the behaviour that the pack imitates.
 package ovn

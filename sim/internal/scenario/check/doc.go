@@ -1,5 +1,4 @@
-// Package check (an implementation detail of vmreplay) evaluates the checks of a scenario against a run and explains
-// failures.
+// Package check evaluates the checks of a scenario against a run and explains failures.
 //
 // A Spec holds the compiled checks of a scenario, and a Monitor evaluates them during one run. The
 // monitor does not poll: it evaluates a condition after each step that changed an object that the

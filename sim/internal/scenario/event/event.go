@@ -1,5 +1,5 @@
-// Package event (an implementation detail of vmreplay) implements the user actions in a scenario's timeline. Each
-// keyword has one file, which defines its fields, its decision point and its effect.
+// Package event implements the user actions in a scenario's timeline. Each keyword has one file, which defines its fields,
+// its decision point and its effect.
 //
 // The errors that actions return become step outcomes, which are hashed, so their text must not
 // change.

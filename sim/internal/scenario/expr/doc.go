@@ -1,5 +1,5 @@
-// Package expr (an implementation detail of vmreplay) evaluates conditions, which are CEL expressions over the objects
-// of a cluster. Each kind has a function that gets an object by key, and a plural function that lists all objects:
+// Package expr evaluates conditions, which are CEL expressions over the objects of a cluster. Each kind has a function that
+// gets an object by key, and a plural function that lists all objects:
 //
 //	widget("default/blue").status.phase == "Scheduling"
 //	pod("default/target") != null

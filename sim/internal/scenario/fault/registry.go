@@ -1,6 +1,5 @@
-// Package fault (an implementation detail of vmreplay) implements the faults that can be injected at a decision point.
-// Each has one file, which defines its fields in a schedule, its effect, its description, and how a search tries and
-// shrinks it.
+// Package fault implements the faults that can be injected at a decision point. Each has one file, which defines its fields
+// in a schedule, its effect, its description, and how a search tries and shrinks it.
 //
 // To add a fault, write such a file (lost.go is a short example) and a test. Scenarios, searches,
 // reports and `vmreplay explain` all find it through Words.

@@ -8,16 +8,9 @@
 //
 // The subfolders are:
 //
-//   - envtest provides fake kube-apiserver and etcd binaries for controller-runtime's envtest.
-//   - implemented holds the statements of what each fake and database implements.
-//   - ipam lets the fake of a CNI plug-in give pods their addresses.
-//   - kubenode builds Node objects as a kubelet reports them.
-//   - neighbours fakes the controllers of other programs.
 //   - polling pauses a controller between the equal turns of a polling loop.
-//   - queuemetrics switches off the metrics of client-go's work queues.
 //   - realtime makes runs in real time, on a real kube-apiserver.
 //   - stubs answers for the external systems, applications and webhooks that a scenario declares.
-//   - checklint finds the checks of a scenario that cannot fail, and the inputs that the simulation ignores.
 //
 // # Limits of one run
 //

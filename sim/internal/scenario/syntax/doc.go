@@ -1,5 +1,5 @@
-// Package syntax (an implementation detail of vmreplay) reads YAML files, reports errors with their positions, and
-// provides the value types of the scenario language.
+// Package syntax reads YAML files, reports errors with their positions, and provides the value types of the scenario
+// language.
 //
 // Each part of the language declares its Fields once. That declaration drives parsing, the JSON
 // schema, the reference documentation and serialization.

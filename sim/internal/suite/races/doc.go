@@ -20,7 +20,7 @@
 //   - analysis starts every run, within a bound, and holds a failure while it passes through steps 3 to 5.
 //   - planning has what the kinds need to plan their rounds.
 //   - symptom turns a data race, a hot loop or the finding of a probe into a failure, so that the stages need no special case.
-//   - recorded answers questions about runs that have ended.
+//   - runquery answers questions about runs that have ended.
 //
 // These rules keep the search from raising false alarms:
 //

@@ -3,8 +3,6 @@ package layout
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
-	"os"
 	"os/exec"
 	"path"
 	"slices"
@@ -15,62 +13,6 @@ import (
 
 // simPath is the import path of package sim, and simDir is its folder.
 const simPath, simDir = "github.com/vmreplay/vmreplay/sim", "../../.."
-
-// productAware lists the components that may import a product's packages. TestGeneralPackagesNameNoProduct in
-// sim/internal/packs checks that no other component names a product.
-var productAware = []string{"packs", "cmd", "conformance"}
-
-// layers lists the components from the bottom up. A component must not depend on one in a higher
-// layer, directly or indirectly. A helper package need not be listed: the components that import it
-// constrain it.
-var layers = []struct {
-	name       string
-	components []string
-}{
-	{"scheduling", []string{"internal/agent", "lockstep", "election", "engine"}},
-	{"simulation", []string{
-		".", "apiserver", "cluster", "story", "internal/run", "internal/run/state", "internal/run/action", "internal/run/delta",
-		"internal/oracle", "internal/simulator",
-	}},
-	{"analysis", []string{
-		"project", "report", "tree", "internal/operator/bugreport", "internal/operator/bundle", "internal/operator/coverage",
-		"internal/operator/discover", "internal/operator/logmatch", "internal/finding", "internal/finding/cause",
-		"internal/finding/consequence", "internal/finding/narrate", "internal/finding/render", "internal/search/faults",
-		"internal/search/loop", "internal/history", "internal/history/generate", "internal/history/upgrade", "internal/history/values",
-		"internal/history/setup/diagnose", "internal/history/setup/replies",
-	}},
-	{"application", []string{
-		"cmd", "conformance", "packs", "internal/search/triage",
-		"internal/scenario", "internal/scenario/explore", "internal/scenario/replay",
-		"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/shards", "internal/suite/summary",
-		"internal/suite/host", "internal/suite/launch", "internal/suite/launch/packages", "internal/suite/launch/session",
-		"internal/history/setup", "internal/history/setup/ask", "internal/history/workspace", "internal/history/campaign",
-		"internal/history/pipeline", "internal/diff", "internal/command",
-	}},
-}
-
-// componentOf returns the component of a directory below sim. A component is a top-level directory of sim, "." for sim
-// itself, the folder agent, diff or command, or a single package in another folder of sim/internal.
-func componentOf(dir string) string {
-	parts := strings.Split(dir, "/")
-	switch {
-	case parts[0] != "internal" || len(parts) == 1:
-		return parts[0]
-	case parts[1] == "agent" || parts[1] == "diff" || parts[1] == "command":
-		return path.Join(parts[:2]...)
-	}
-	return dir
-}
-
-// layerOf returns the index in layers of a component, or -1 if it is not listed.
-func layerOf(component string) int {
-	for i, layer := range layers {
-		if slices.Contains(layer.components, component) {
-			return i
-		}
-	}
-	return -1
-}
 
 // dirOf returns the directory of a package relative to sim, and whether the package is within sim.
 func dirOf(importPath string) (string, bool) {
@@ -117,79 +59,40 @@ func listImports(t *testing.T) map[string][]string {
 	return imports
 }
 
-// TestImportsPointOneWay checks that the components have no import cycle and respect the layers.
-func TestImportsPointOneWay(t *testing.T) {
-	graph := map[string][]string{}
-	for dir, imports := range listImports(t) {
-		from := componentOf(dir)
-		for _, imported := range imports {
-			if to, ok := dirOf(imported); ok && componentOf(to) != from {
-				graph[from] = append(graph[from], componentOf(to))
-			}
-		}
-	}
-	if !slices.Contains(graph["engine"], "internal/agent") {
-		t.Fatalf("want engine to import the agent, found %v: has the module path changed?", graph["engine"])
-	}
-	for _, layer := range layers {
-		for _, component := range layer.components {
-			if _, err := os.Stat(simDir + "/" + component); err != nil {
-				t.Errorf("the %s layer lists a component that does not exist: %v", layer.name, err)
-			}
-		}
-	}
-	for _, from := range slices.Sorted(maps.Keys(graph)) {
-		if chain := findChain(graph, from, func(to string) bool { return to == from }); chain != "" {
-			t.Errorf("import cycle: %s", chain)
-		}
-		layer := layerOf(from)
-		if chain := findChain(graph, from, func(to string) bool { return layerOf(to) > layer }); layer >= 0 && chain != "" {
-			t.Errorf("the %s layer depends on a higher one: %s; pass the value in, or move the shared code down", layers[layer].name, chain)
-		}
-	}
-}
-
-// findChain returns the shortest chain of imports from a component to one that matches, or "" if
-// there is none.
-func findChain(graph map[string][]string, from string, matches func(component string) bool) string {
-	chains := map[string]string{from: path.Join("sim", from)}
-	for queue := []string{from}; len(queue) > 0; queue = queue[1:] {
-		for _, next := range slices.Sorted(slices.Values(graph[queue[0]])) {
-			chain := chains[queue[0]] + " -> " + path.Join("sim", next)
-			if matches(next) {
-				return chain
-			}
-			if chains[next] == "" {
-				chains[next] = chain
-				queue = append(queue, next)
-			}
-		}
-	}
-	return ""
-}
-
 // isCopied reports whether a package belongs to the module that hack/release/export-replaytest.sh writes.
 func isCopied(importPath string) bool {
 	dir, inSim := dirOf(importPath)
-	return inSim && (componentOf(dir) == "lockstep" || componentOf(dir) == "internal/agent")
+	return inSim && isWithin(dir, "lockstep", "internal/agent")
 }
 
-// TestRestrictedImports checks the rules for direct imports that the layers do not express.
+// isWithin reports whether a directory is one of some folders, or lies below one.
+func isWithin(dir string, folders ...string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(dir+"/", folder+"/") })
+}
+
+// packUsers lists the folders that may import the list of packs. Any other code takes a *run.Simulator.
+var packUsers = []string{
+	"packs", "cmd", "internal/search/triage", "internal/search/scenariofiles",
+	"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/shards",
+	"internal/suite/summary", "internal/suite/host", "internal/suite/launch",
+	"internal/history/setup", "internal/history/workspace", "internal/history/campaign", "internal/history/pipeline", "internal/diff",
+}
+
+// TestRestrictedImports checks the rules for direct imports that the order of the rooms does not express.
 func TestRestrictedImports(t *testing.T) {
 	for dir, imports := range listImports(t) {
-		from := componentOf(dir)
 		for _, imported := range imports {
 			to, inSim := dirOf(imported)
 			switch {
-			case (from == "lockstep" || from == "internal/agent") && strings.Contains(imported, ".") && !isCopied(imported):
+			case isCopied(simPath+"/"+dir) && strings.Contains(imported, ".") && !isCopied(imported):
 				t.Errorf("sim/%s imports %s: want only the standard library, because that package is compiled into users' modules", dir, imported)
 			case !inSim:
-			case dir == "cmd/vmreplay" && (to == "engine" || to == "story/check"):
+			case dir == "cmd/vmreplay" && (to == "internal/engine" || to == "internal/scenario/check"):
 				t.Errorf("sim/%s imports sim/%s: want only flags and printing there; move the logic to sim/internal", dir, to)
-			case to == "packs" && layerOf(from) != layerOf("packs"):
-				t.Errorf("sim/%s imports the list of packs: want that only in the application layer; take a *run.Simulator instead", dir)
-			case strings.HasPrefix(to, "packs/") && !slices.Contains(productAware, from):
-				t.Errorf("sim/%s imports the product package %s: want that only in %v", dir, imported, productAware)
+			case to == "internal/packs" && !isWithin(dir, packUsers...):
+				t.Errorf("sim/%s imports the list of packs: want that only in %v; take a *run.Simulator instead", dir, packUsers)
+			case strings.HasPrefix(to, "internal/packs/") && !isWithin(dir, "internal/packs", "cmd"):
+				t.Errorf("sim/%s imports the product package %s: want that only in the packs and the command", dir, imported)
 			}
 		}
 	}
@@ -198,8 +101,8 @@ func TestRestrictedImports(t *testing.T) {
 // lightPackages lists the directories of sim that plan or judge runs without making any. They depend on none of
 // heavyModules, so a test binary that needs only these packages links several times faster.
 var lightPackages = []string{
-	"internal/util/jsonobj", "internal/run", "internal/run/setting", "internal/run/action", "internal/run/delta", "internal/run/stop",
-	"internal/oracle", "internal/operator/source", "internal/build",
+	"internal/engine/jsonobj", "internal/scenario/run", "internal/cluster/setting", "internal/scenario/run/action", "internal/scenario/run/delta", "internal/scenario/run/stop",
+	"internal/scenario/oracle", "internal/operator/source", "internal/build",
 	"internal/finding", "internal/finding/cause", "internal/finding/consequence", "internal/finding/ids", "internal/finding/narrate",
 	"internal/finding/render",
 	"internal/search/loop", "internal/search/looptest", "internal/search/faults", "internal/search/directed",
@@ -220,7 +123,7 @@ func TestLightPackagesStayLight(t *testing.T) {
 	for dir, p := range listPackages(t) {
 		heavy[dir] = firstHeavy(p.Deps)
 	}
-	if heavy["apiserver"] == "" {
+	if heavy["internal/cluster/apiserver"] == "" {
 		t.Fatalf("want apiserver to depend on one of %v: have the module paths changed?", heavyModules)
 	}
 	for _, dir := range lightPackages {
@@ -231,7 +134,7 @@ func TestLightPackagesStayLight(t *testing.T) {
 				to, inSim := dirOf(imported)
 				return inSim && heavy[to] == "" || !inSim && firstHeavy([]string{imported}) == ""
 			})
-			t.Errorf("sim/%s depends on %s through %v: use the types of the folder run, or pass the value in", dir, found, through)
+			t.Errorf("sim/%s depends on %s through %v: use the types of package run, or pass the value in", dir, found, through)
 		}
 	}
 }
@@ -279,7 +182,7 @@ func TestFewTestBinariesLinkKubernetes(t *testing.T) {
 		}
 	}
 	slices.Sort(heavy)
-	if !slices.Contains(heavy, simPath+"/apiserver") {
+	if !slices.Contains(heavy, simPath+"/internal/cluster/apiserver") {
 		t.Fatalf("expected the tests of apiserver to depend on %s: have the module paths changed?", kubernetesModule)
 	}
 	if len(heavy) > len(binaries)*2/5 {

@@ -17,7 +17,7 @@ import (
 // otherProcesses lists the files and folders of sim whose code ends another process than vmreplay's command line.
 var otherProcesses = []string{
 	"lockstep/", "internal/agent/", "internal/suite/testbinary/", // compiled into users' programs
-	"internal/simulator/realtime/sandbox_supervisor_linux.go", // process 1 of a sandbox
+	"internal/scenario/simulator/realtime/sandbox_supervisor_linux.go", // process 1 of a sandbox
 }
 
 // exitCallers lists, for each function that ends the process or makes an exit code without a record, the files and folders of

@@ -40,7 +40,7 @@ func TestContractOraclesAreNamedInThreeFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, keyword := range keywords {
-		if want := slices.Sorted(slices.Values([]string{"internal/oracle/" + keyword + ".go", "internal/oracle/list.go", "story/check/oracles.go"})); !slices.Equal(files[name], want) {
+		if want := slices.Sorted(slices.Values([]string{"internal/scenario/oracle/" + keyword + ".go", "internal/scenario/oracle/list.go", "internal/scenario/check/oracles.go"})); !slices.Equal(files[name], want) {
 			t.Errorf("%s is named in %v, want only %v: declare a property in oracle.Traits or oracle.Breach instead", name, files[name], want)
 		}
 	}

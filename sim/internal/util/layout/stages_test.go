@@ -11,7 +11,7 @@ import (
 var suiteStages = []string{
 	"testbinary", "", "console", "racereport", "inventory", "resultcache", "startdate", "testlog", "probes", "races", "races/racestest", // values and readers
 	"execute", "explain", // one run
-	"races/recorded", "races/symptom", "races/planning", "races/analysis", "races/kinds", // what the stages of a search share
+	"races/runquery", "races/symptom", "races/planning", "races/analysis", "races/kinds", // what the stages of a search share
 	"racefile", "plainrun", // saved runs
 	"launch", "host", "judge", "shards", // a plain run, which needs no search
 	"races/shrink", "races/classify", "races/cause", "races/search", "races/replay", "races/realrun", // the search

@@ -1,5 +1,4 @@
-// Package memo (an implementation detail of vmreplay) provides a cache that evicts the entries that were not used
-// recently.
+// Package memo provides a cache that evicts the entries that were not used recently.
 package memo
 
 // size is large enough for the objects that most runs of a scenario share. That many pods take

@@ -1,6 +1,5 @@
-// Package nearest (an implementation detail of vmreplay) suggests the valid word that is closest to a misspelled one.
-// All errors about unknown names use it, so that their suggestions are consistent. It imports no other package of this
-// module.
+// Package nearest suggests the valid word that is closest to a misspelled one. All errors about unknown names use it, so that
+// their suggestions are consistent. It imports no other package of this module.
 package nearest
 
 import (

@@ -1,4 +1,4 @@
-// Package testfiles (an implementation detail of vmreplay) creates files and directories for tests.
+// Package testfiles creates files and directories for tests.
 package testfiles
 
 import (

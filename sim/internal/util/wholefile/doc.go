@@ -1,3 +1,3 @@
-// Package wholefile (an implementation detail of vmreplay) writes reports, findings and templates so that a failed
-// write never leaves a partial file. Its errors name the path and the problem. It masks the secrets in each file.
+// Package wholefile writes reports, findings and templates so that a failed write never leaves a partial file. Its errors
+// name the path and the problem. It masks the secrets in each file.
 package wholefile

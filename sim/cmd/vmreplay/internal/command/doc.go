@@ -7,7 +7,7 @@
 //
 // The subfolders are:
 //
-//   - checkout lets the commands that take scenarios work in a repository without a project file.
+//   - autoproject lets the commands that take scenarios work in a repository without a project file.
 //   - confirm replays a finding on a real kube-apiserver.
 //   - debug replays a scenario, or the finding of a suite, under Delve.
 //   - diff compares two revisions of an operator.

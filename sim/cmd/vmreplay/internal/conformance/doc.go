@@ -1,5 +1,5 @@
-// Package conformance (an implementation detail of vmreplay) compares the simulation with real servers. It may import
-// all of the simulator, and no package imports it. There are seven comparisons:
+// Package conformance compares the simulation with real servers. It may import all of the simulator, and no package imports
+// it. There are seven comparisons:
 //   - API cases make the same client calls against a real kube-apiserver with etcd and against the
 //     simulated API server. The 429, 503 and 504 that faults inject are compared with real ones too.
 //   - Workload cases run against a real kube-controller-manager and against the simulated cluster.

@@ -1,7 +1,6 @@
-// Package builtin (an implementation detail of vmreplay) provides the built-in kinds of kube-apiserver, with
-// Kubernetes' own strategies for them. It isolates the API server's use of k8s.io/kubernetes, whose Go API can change
-// in every release. The names of the kinds are data that hack/generate/discovery.sh records from a real server, and the
-// strategies of each kind are one line of a table.
+// Package builtin provides the built-in kinds of kube-apiserver, with Kubernetes' own strategies for them. It isolates the
+// API server's use of k8s.io/kubernetes, whose Go API can change in every release. The names of the kinds are data that
+// hack/generate/discovery.sh records from a real server, and the strategies of each kind are one line of a table.
 package builtin
 
 import (

@@ -1,6 +1,5 @@
-// Package httpapi (an implementation detail of vmreplay) adapts an engine.Server, which uses neither sockets nor
-// goroutines, to ordinary HTTP clients: in memory as an http.RoundTripper, or over the network as an http.Handler.
-// Requests are served one at a time, and watches are streamed.
+// Package httpapi adapts an engine.Server, which uses neither sockets nor goroutines, to ordinary HTTP clients: in memory as
+// an http.RoundTripper, or over the network as an http.Handler. Requests are served one at a time, and watches are streamed.
 package httpapi
 
 import (

@@ -1,6 +1,6 @@
-// Package kind (an implementation detail of vmreplay) describes one kind of object to the API server: its names, its
-// endpoints, and the rules that default and validate writes. The rules are Kubernetes' own registry strategies. Package
-// builtin provides them for built-in kinds, and package crd for custom resources.
+// Package kind describes one kind of object to the API server: its names, its endpoints, and the rules that default and
+// validate writes. The rules are Kubernetes' own registry strategies. Package builtin provides them for built-in kinds, and
+// package crd for custom resources.
 package kind
 
 import (

@@ -1,5 +1,4 @@
-// Package loopback (an implementation detail of vmreplay) serves an API server over HTTPS to local programs, such as
-// kubectl and test suites:
+// Package loopback serves an API server over HTTPS to local programs, such as kubectl and test suites:
 //
 //	api := apiserver.New(apiserver.Options{})
 //	server, err := loopback.Listen(api.Handler(), 0)

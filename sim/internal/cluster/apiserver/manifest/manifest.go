@@ -1,5 +1,4 @@
-// Package manifest (an implementation detail of vmreplay) parses the YAML and JSON files that kubectl accepts, and
-// keeps the position of each field.
+// Package manifest parses the YAML and JSON files that kubectl accepts, and keeps the position of each field.
 package manifest
 
 import (

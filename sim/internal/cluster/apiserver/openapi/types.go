@@ -1,6 +1,5 @@
-// Package openapi (an implementation detail of vmreplay) builds the OpenAPI documents that an API server publishes.
-// kubectl uses them for explain and to detect server features. Custom resources supply their own document; other kinds
-// are described from their Go type.
+// Package openapi builds the OpenAPI documents that an API server publishes. kubectl uses them for explain and to detect
+// server features. Custom resources supply their own document; other kinds are described from their Go type.
 package openapi
 
 import (

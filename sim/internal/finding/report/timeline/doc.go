@@ -1,4 +1,3 @@
-// Package timeline (an implementation detail of vmreplay) prints the trace of a run as text, one event per line. The
-// aligned columns are easy to diff and serve as golden files. The package depends on traces and on package report's
-// text helpers, but not on how a run is executed.
+// Package timeline prints the trace of a run as text, one event per line. The aligned columns are easy to diff and serve as
+// golden files. The package depends on traces and on package report's text helpers, but not on how a run is executed.
 package timeline

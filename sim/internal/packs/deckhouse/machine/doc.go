@@ -1,8 +1,7 @@
-// Package machine (an implementation detail of vmreplay) models the part of Deckhouse's VM controller that manages the
-// placement and power state of VMs. It was written for this project and contains no Deckhouse code. It reproduces what
-// determines the outcome of a race: which caches are read, which events enqueue a VM, the order of the handlers, the
-// queue and its back-off, and the order of the writes (deckhouse.md). Disks, networks, migrations and everything else
-// are omitted.
+// Package machine models the part of Deckhouse's VM controller that manages the placement and power state of VMs. It was
+// written for this project and contains no Deckhouse code. It reproduces what determines the outcome of a race: which caches
+// are read, which events enqueue a VM, the order of the handlers, the queue and its back-off, and the order of the writes
+// (deckhouse.md). Disks, networks, migrations and everything else are omitted.
 //
 // VM means Deckhouse's VirtualMachine. KVVM and KVVMI mean KubeVirt's VirtualMachine and
 // VirtualMachineInstance (deckhouse.md#terms).

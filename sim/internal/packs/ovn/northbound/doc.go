@@ -1,5 +1,5 @@
-// Package northbound (an implementation detail of vmreplay) fakes the OVN northbound database and the nodes'
-// ovn-controllers, to the extent that a live migration needs them.
+// Package northbound fakes the OVN northbound database and the nodes' ovn-controllers, to the extent that a live migration
+// needs them.
 //
 // Logical switch ports are stored in the simulated API server as objects of the internal kind
 // LogicalSwitchPort, so expressions, fixtures and traces treat them like any other object. DB

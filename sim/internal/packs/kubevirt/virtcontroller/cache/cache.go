@@ -1,5 +1,4 @@
-// Package cache (an implementation detail of vmreplay) holds virt-controller's view
-// of the cluster. There is one informer per kind, shared by all its controllers,
+// Package cache holds virt-controller's view of the cluster. There is one informer per kind, shared by all its controllers,
 // and each can be stale independently of the others (kubevirt.md#informers).
 //
 // It depends on packages fakekit, facts and hotplug.

@@ -1,6 +1,5 @@
-// Package instance (an implementation detail of vmreplay) fakes virt-controller's VirtualMachineInstance (VMI)
-// controller. It creates launcher pods, derives each VMI's phase from its pod, and removes the VMI's finalizer when its
-// pods are gone (kubevirt.md#phases-of-a-vmi).
+// Package instance fakes virt-controller's VirtualMachineInstance (VMI) controller. It creates launcher pods, derives each
+// VMI's phase from its pod, and removes the VMI's finalizer when its pods are gone (kubevirt.md#phases-of-a-vmi).
 //
 // A reconcile first creates or deletes pods and then writes the status, so a pod that it just
 // created moves the VMI to Scheduling. A reconcile does nothing while the event for one of the

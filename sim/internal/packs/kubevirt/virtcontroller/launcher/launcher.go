@@ -1,6 +1,5 @@
-// Package launcher (an implementation detail of vmreplay) renders the pods
-// that VMs run in from a VMI's current spec (kubevirt.md#launcher-pods).
-// Both the VMI controller and the migration controller create such pods.
+// Package launcher renders the pods that VMs run in from a VMI's current spec (kubevirt.md#launcher-pods). Both the VMI
+// controller and the migration controller create such pods.
 //
 // It depends on packages fakekit and facts.
 package launcher

@@ -1,6 +1,6 @@
-// Package machine (an implementation detail of vmreplay) fakes virt-controller's VirtualMachine (VM) controller. It
-// creates and deletes VMIs according to the run strategy, applies template changes to a running VMI where possible, and
-// reports the result in the VM's status (kubevirt.md#order-of-a-vm-reconcile).
+// Package machine fakes virt-controller's VirtualMachine (VM) controller. It creates and deletes VMIs according to the run
+// strategy, applies template changes to a running VMI where possible, and reports the result in the VM's status
+// (kubevirt.md#order-of-a-vm-reconcile).
 //
 // Decisions are made by pure functions such as decide, printable and trims. A reconciliation calls
 // them in KubeVirt's order, because races depend on that order: each write is scheduled separately,

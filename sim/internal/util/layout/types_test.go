@@ -7,77 +7,26 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
-var folders = []string{
-	"agent", "migrate", "util", "verdict",
-	"run", "oracle", "simulator", // the simulator
-	"operator", "build", "finding", "search", // what all sources of cases share
-	"scenario", "suite", "history", // the sources of cases
-	"diff", "command",
+// vocabularies lists the packages and folders that name their types after Kubernetes, a product or the scenario language. An
+// event and an action may both be a Restart.
+var vocabularies = []string{
+	"internal/cluster", "internal/packs", "internal/finding/report", "internal/build/checkout", "internal/build/project",
+	"internal/scenario/check", "internal/scenario/event", "internal/scenario/expr", "internal/scenario/fault", "internal/scenario/syntax",
 }
 
-// rankOf returns the index in folders of the folder that holds a directory of sim, or -1.
-func rankOf(dir string) int {
-	rest, isInternal := strings.CutPrefix(dir, "internal/")
-	if !isInternal {
-		return -1
-	}
-	folder, _, _ := strings.Cut(rest, "/")
-	return slices.Index(folders, folder)
+// hasOwnVocabulary reports whether the rules for types spare a package.
+func hasOwnVocabulary(dir string) bool {
+	return dir == "internal/engine" || dir == "internal/scenario" || isWithin(dir, vocabularies...)
 }
 
-func TestFoldersAreListedAndExplained(t *testing.T) {
-	entries, err := os.ReadDir(simDir + "/internal")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, entry := range entries {
-		if entry.Name() != "source.go" && !slices.Contains(folders, entry.Name()) {
-			t.Errorf("sim/internal/%s: expected one of the folders %v: move it into one", entry.Name(), folders)
-		}
-	}
-	for _, folder := range folders {
-		if _, err := os.Stat(simDir + "/internal/" + folder + "/doc.go"); err != nil {
-			t.Errorf("expected a doc.go that explains the folder: %v", err)
-		}
-	}
-}
-
-func TestFoldersImportOnlyLowerOnes(t *testing.T) {
-	for dir, imports := range listImports(t) {
-		for _, imported := range imports {
-			if to, inSim := dirOf(imported); inSim && rankOf(dir) >= 0 && rankOf(to) > rankOf(dir) {
-				t.Errorf("sim/%s imports sim/%s, which is in a higher folder: pass the value in, or move the shared code down", dir, to)
-			}
-		}
-	}
-}
-
-// The author's scenarios and suites can gate a pull request, so no guess and no generated history may influence them.
-// Unlike the order of the folders, this rule also follows imports through the public packages.
-func TestScenariosAndSuitesNeedNoGeneratedHistories(t *testing.T) {
-	isGenerated := func(imported string) bool {
-		to, inSim := dirOf(imported)
-		return inSim && rankOf(to) >= slices.Index(folders, "history")
-	}
-	all := listPackages(t)
-	if !slices.ContainsFunc(all["internal/command"].Deps, isGenerated) {
-		t.Fatal("expected the commands to depend on the folder history: has the module path changed?")
-	}
-	for dir, p := range all {
-		runsWrittenCases := dir == "." || rankOf(dir) == slices.Index(folders, "scenario") || rankOf(dir) == slices.Index(folders, "suite")
-		if i := slices.IndexFunc(p.Deps, isGenerated); runsWrittenCases && i >= 0 {
-			t.Errorf("sim/%s depends on %s: expected neither generated histories nor the search for guesses; pass the value in", dir, p.Deps[i])
-		}
-	}
-}
+// isAboveTheRooms reports whether a package wires the rooms together.
+func isAboveTheRooms(dir string) bool { return isWithin(dir, "cmd/vmreplay/internal/command") }
 
 // A search for the name of a type must find one concept. Options is exempt, because by Go's convention it always holds
 // the settings of its own package. The agent can share no type with the other folders, so its names count separately.
@@ -85,13 +34,13 @@ func TestTypeNamesAreUnique(t *testing.T) {
 	d := declarations{t: t, files: token.NewFileSet(), listed: listPackages(t), checked: map[string]*types.Package{}}
 	declaredIn := map[string][]string{}
 	for _, dir := range slices.Sorted(maps.Keys(d.listed)) {
-		if rankOf(dir) < 0 {
+		if rankOf(dir) < 0 && !isAboveTheRooms(dir) || hasOwnVocabulary(dir) {
 			continue
 		}
 		scope := d.of(dir).Scope()
 		for _, name := range scope.Names() {
 			if named, is := scope.Lookup(name).(*types.TypeName); is && named.Exported() && !named.IsAlias() {
-				if name != "Options" && rankOf(dir) == slices.Index(folders, "agent") {
+				if name != "Options" && rankOf(dir) == slices.Index(rooms, "agent") {
 					name += " of the agent"
 				}
 				declaredIn[name] = append(declaredIn[name], dir)
@@ -116,7 +65,7 @@ func TestTypesAboveTheSimulatorAreSmall(t *testing.T) {
 	d := declarations{t: t, files: token.NewFileSet(), listed: listPackages(t), checked: map[string]*types.Package{}}
 	largest := 0
 	for dir := range d.listed {
-		if rankOf(dir) <= slices.Index(folders, "simulator") {
+		if rankOf(dir) <= slices.Index(rooms, "scenario") && !isAboveTheRooms(dir) || hasOwnVocabulary(dir) {
 			continue
 		}
 		p := d.of(dir)
