@@ -48,7 +48,7 @@ func failureAt(p wire.GoroutinePlace, message string) *wire.FailedAssertion {
 }
 
 // reportLastFailure reports a failure with which the process ends. No other goroutine runs meanwhile.
-func (h *host) reportLastFailure(test *testscope.TestScope, f *wire.FailedAssertion) {
+func (h *host) reportLastFailure(test *testscope.StartedTest, f *wire.FailedAssertion) {
 	h.stalls.End(test)
 	h.addQueues(f)
 	h.journal.Write(wire.JournalEntry{Test: test.Test, LastFailure: f})

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 )
 
 // A fakeCRD has the methods and fields of a CustomResourceDefinition that the caches use.
@@ -27,7 +27,7 @@ func (c *fakeCRD) DeepCopyObject() any {
 }
 
 func TestACachedCRDEqualsADecodedOne(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	folder := crdFolder(t.TempDir())
 	decodes := 0
 	read := func(cache crdCache, document string) *fakeCRD {
@@ -46,15 +46,15 @@ func TestACachedCRDEqualsADecodedOne(t *testing.T) {
 	cache := crdCache{}
 	for _, from := range []crdCache{cache, cache, cache, {}} { // the last is that of another run
 		crd := read(from, "pass passes")
-		guesttest.ExpectEqual(t, "CRD", crd, want)
+		hooktest.ExpectEqual(t, "CRD", crd, want)
 		crd.Names[0] = "edited by the suite"
 	}
-	guesttest.ExpectEqual(t, "decodes", decodes, 1)
-	guesttest.ExpectEqual(t, "an edited file", read(cache, "pass").Names, []string{"pass"})
+	hooktest.ExpectEqual(t, "decodes", decodes, 1)
+	hooktest.ExpectEqual(t, "an edited file", read(cache, "pass").Names, []string{"pass"})
 }
 
 func TestAnErrorOfACRDIsNotCached(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	cache, folder, broken := crdCache{}, crdFolder(t.TempDir()), errors.New("broken")
 	for range 2 {
 		if err := cache.decode(folder, nil, new(fakeCRD), func() error { return broken }); !errors.Is(err, broken) {

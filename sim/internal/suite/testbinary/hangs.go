@@ -70,7 +70,7 @@ func (w *hangWatch) expire() {
 	patched.EnterSimulator()
 	defer patched.LeaveSimulator()
 	h := w.host
-	hangs := deadlocks.ExplainHangs(h.scopes, func(test *testscope.TestScope, deadlock *wire.Deadlock) {
+	hangs := deadlocks.ExplainHangs(h.scopes, func(test *testscope.StartedTest, deadlock *wire.Deadlock) {
 		failure := failureAt(deadlock.Waits[0].GoroutinePlace, "the test hangs, so go test would fail at its timeout")
 		failure.Deadlock = deadlock
 		h.reportLastFailure(test, failure)

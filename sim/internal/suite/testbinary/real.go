@@ -66,9 +66,7 @@ func runOnRealEnvtest(initialize, main func()) error {
 	initialize()
 	r.probe.observePanics()
 	testing.Init()
-	for name, value := range s.Defaults {
-		setDefault(name, value)
-	}
+	setDefaults(s.Defaults)
 	main()
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -14,12 +14,12 @@ import (
 // enter gives a Go test some new states, on the present goroutine.
 func enter(s *testscope.TestScopes, name string, states ...wire.TestState) {
 	for _, state := range states {
-		s.Observe(wire.TestProgress{Test: guesttest.GoTest(name), State: state})
+		s.Observe(wire.TestProgress{Test: hooktest.GoTest(name), State: state})
 	}
 }
 
 func TestWhomAGoroutineWorksFor(t *testing.T) {
-	r, s := guesttest.NewFakeRuntime(), testscope.New(1)
+	r, s := hooktest.NewFakeRuntime(), testscope.New(1)
 	const setUp = 1
 	first := r.Spawn()
 	enter(s, "TestA", wire.Running)
@@ -28,7 +28,7 @@ func TestWhomAGoroutineWorksFor(t *testing.T) {
 	r.Spawn()
 	enter(s, "TestA/one", wire.Running)
 	r.Caller = helper
-	guesttest.ExpectEqual(t, "a helper of the parent", s.Current().Name, "TestA/one")
+	hooktest.ExpectEqual(t, "a helper of the parent", s.Current().Name, "TestA/one")
 
 	r.Caller = first
 	enter(s, "TestA/one", wire.Passed)
@@ -38,13 +38,13 @@ func TestWhomAGoroutineWorksFor(t *testing.T) {
 	enter(s, "TestB", wire.Running)
 	for name, caller := range map[string]uint64{"the set-up": setUp, "a leftover": helper} {
 		r.Caller = caller
-		guesttest.ExpectEqual(t, name, s.Current().Name, "TestB")
-		guesttest.ExpectEqual(t, name+" is left over", s.IsLeftover(), caller == helper)
+		hooktest.ExpectEqual(t, name, s.Current().Name, "TestB")
+		hooktest.ExpectEqual(t, name+" is left over", s.IsLeftover(), caller == helper)
 	}
 }
 
 func TestOverlappingTestsKeepTheirGoroutinesAndFailures(t *testing.T) {
-	r, s := guesttest.NewFakeRuntime(), testscope.New(1)
+	r, s := hooktest.NewFakeRuntime(), testscope.New(1)
 	s.MayOverlap = true
 	helpers := map[string]uint64{}
 	for _, name := range []string{"TestA", "TestB"} {
@@ -54,29 +54,29 @@ func TestOverlappingTestsKeepTheirGoroutinesAndFailures(t *testing.T) {
 		helpers[name] = r.Spawn()
 	}
 	r.Caller = helpers["TestA"]
-	guesttest.ExpectEqual(t, "the test of a helper", s.GoTest(), "TestA")
+	hooktest.ExpectEqual(t, "the test of a helper", s.GoTest(), "TestA")
 	_, failed := s.Failing(testscope.FailedCall{Receiver: "TestB"})
-	guesttest.ExpectEqual(t, "the test that fails through another T", failed, "TestB")
+	hooktest.ExpectEqual(t, "the test that fails through another T", failed, "TestB")
 	r.Caller = 1
-	guesttest.ExpectEqual(t, "the test of a shared goroutine", s.Current().Name, "TestA")
+	hooktest.ExpectEqual(t, "the test of a shared goroutine", s.Current().Name, "TestA")
 }
 
 func TestFatalOnAnOuterTestFailsTheSubtest(t *testing.T) {
-	guesttest.ExpectEqual(t, "Fatal", testscope.FailedCall{Receiver: "TestA", IsFatal: true}.TestFor("TestA/one"), "TestA/one")
-	guesttest.ExpectEqual(t, "Error", testscope.FailedCall{Receiver: "TestA", IsFatal: false}.TestFor("TestA/one"), "TestA")
-	guesttest.ExpectEqual(t, "a spec", testscope.FailedCall{}.TestFor("TestSpecs"), "TestSpecs")
+	hooktest.ExpectEqual(t, "Fatal", testscope.FailedCall{Receiver: "TestA", IsFatal: true}.TestFor("TestA/one"), "TestA/one")
+	hooktest.ExpectEqual(t, "Error", testscope.FailedCall{Receiver: "TestA", IsFatal: false}.TestFor("TestA/one"), "TestA")
+	hooktest.ExpectEqual(t, "a spec", testscope.FailedCall{}.TestFor("TestSpecs"), "TestSpecs")
 }
 
 func TestATestWithoutEnvtestHasASeedOfItsOwn(t *testing.T) {
 	seedsOf := func(names ...string) []uint64 {
-		r, s := guesttest.NewFakeRuntime(), testscope.New(1)
+		r, s := hooktest.NewFakeRuntime(), testscope.New(1)
 		for _, name := range names {
 			enter(s, name, wire.Running, wire.Passed)
 		}
 		return r.Seeds
 	}
 	seeds := seedsOf("TestA", "TestB", "TestB")
-	guesttest.ExpectEqual(t, "the seed alone", seedsOf("TestB")[0], seeds[1])
+	hooktest.ExpectEqual(t, "the seed alone", seedsOf("TestB")[0], seeds[1])
 	if seeds[0] == seeds[1] || seeds[1] == seeds[2] {
 		t.Errorf("want another seed for each test and each repetition, got %v", seeds)
 	}
@@ -84,7 +84,7 @@ func TestATestWithoutEnvtestHasASeedOfItsOwn(t *testing.T) {
 
 func TestParallelTestsResumeOneAtEachTick(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		guesttest.NewFakeRuntime()
+		hooktest.NewFakeRuntime()
 		h := &host{scopes: testscope.New(1)}
 		installParallel(h, &wire.SearchSettings{})
 		names := []string{"TestA", "TestB", "TestC"}
@@ -93,13 +93,13 @@ func TestParallelTestsResumeOneAtEachTick(t *testing.T) {
 		}
 		resumed := make([]time.Duration, len(names))
 		for i, name := range names {
-			go func() { resumed[i] = guesttest.TimeOf(func() { resumeHook(name, func() {}) }) }()
+			go func() { resumed[i] = hooktest.TimeOf(func() { resumeHook(name, func() {}) }) }()
 			synctest.Wait()
 		}
 		time.Sleep(time.Second)
 		synctest.Wait()
-		guesttest.ExpectEqual(t, "times", resumed, []time.Duration{patched.TimerResolution, 2 * patched.TimerResolution, 3 * patched.TimerResolution})
-		guesttest.ExpectEqual(t, "the wait of the last test", h.scopes.Unfinished[guesttest.GoTest("TestC")].Queued, 2*patched.TimerResolution)
+		hooktest.ExpectEqual(t, "times", resumed, []time.Duration{patched.TimerResolution, 2 * patched.TimerResolution, 3 * patched.TimerResolution})
+		hooktest.ExpectEqual(t, "the wait of the last test", h.scopes.Unfinished[hooktest.GoTest("TestC")].Queued, 2*patched.TimerResolution)
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -20,7 +20,7 @@ func TestSelectionOfGoTests(t *testing.T) {
 		"an empty list": {tests: []string{}, want: []string{}},
 	} {
 		installSelection(&wire.SearchSettings{AsPlain: true, Tests: c.tests, Skipped: c.skipped}, nil)
-		guesttest.ExpectEqual(t, name, slices.DeleteFunc(slices.Clone(all), skipHook), c.want)
+		hooktest.ExpectEqual(t, name, slices.DeleteFunc(slices.Clone(all), skipHook), c.want)
 	}
 }
 
@@ -37,25 +37,25 @@ func TestSelectionOfSpecs(t *testing.T) {
 	} {
 		var announced [][]string
 		installSelection(&wire.SearchSettings{AsPlain: true, Tests: c.tests, Skipped: c.skipped}, func(groups [][]string) { announced = groups })
-		guesttest.ExpectEqual(t, name, orderHook([][]int{{0}, {1, 2}, {3}}, func(spec int) string { return texts[spec] }), c.want)
-		guesttest.ExpectEqual(t, name+": announced", announced, [][]string{{"a"}, {"b", "c"}, {"d"}})
+		hooktest.ExpectEqual(t, name, orderHook([][]int{{0}, {1, 2}, {3}}, func(spec int) string { return texts[spec] }), c.want)
+		hooktest.ExpectEqual(t, name+": announced", announced, [][]string{{"a"}, {"b", "c"}, {"d"}})
 	}
 }
 
 func TestOnlyTheFirstTestAfterAStartWaitsForTheCRDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		guesttest.NewFakeRuntime()
+		hooktest.NewFakeRuntime()
 		beforeTest := installWarmUp()
-		guesttest.ExpectEqual(t, "wait before any start", guesttest.TimeOf(beforeTest), 0)
-		guesttest.ExpectEqual(t, "wait in Start", guesttest.TimeOf(onEnvironmentStarted), afterStart)
+		hooktest.ExpectEqual(t, "wait before any start", hooktest.TimeOf(beforeTest), 0)
+		hooktest.ExpectEqual(t, "wait in Start", hooktest.TimeOf(onEnvironmentStarted), afterStart)
 		time.Sleep(time.Second)
-		guesttest.ExpectEqual(t, "wait of the first test", guesttest.TimeOf(beforeTest), beforeNextTest-time.Second)
-		guesttest.ExpectEqual(t, "wait of the second test", guesttest.TimeOf(beforeTest), 0)
+		hooktest.ExpectEqual(t, "wait of the first test", hooktest.TimeOf(beforeTest), beforeNextTest-time.Second)
+		hooktest.ExpectEqual(t, "wait of the second test", hooktest.TimeOf(beforeTest), 0)
 	})
 }
 
 func TestThePlanHasTheTestsOfTheBinaryAndItsFlags(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	var parts []wire.PlanPart
 	p := installPlanner(func(part wire.PlanPart) { parts = append(parts, part) })
 	p.reportFlags()
@@ -64,5 +64,5 @@ func TestThePlanHasTheTestsOfTheBinaryAndItsFlags(t *testing.T) {
 	if len(parts) != 3 || !slices.Contains(parts[0].GoTests, t.Name()) || len(parts[1].Flags) != len(wire.SelectingFlags) {
 		t.Fatalf("want the tests, the flags and the specs once each, got %+v", parts)
 	}
-	guesttest.ExpectEqual(t, "specs", parts[2].Specs, []wire.Test{{Kind: wire.Spec, Name: "A pass expires", Place: "pass_test.go:7"}})
+	hooktest.ExpectEqual(t, "specs", parts[2].Specs, []wire.Test{{Kind: wire.Spec, Name: "A pass expires", Place: "pass_test.go:7"}})
 }

@@ -13,7 +13,7 @@
 //   - network and machine, which stand between the suite and the real machine;
 //   - queues, deadlocks and stalls, which observe controllers and goroutines;
 //   - inject, which imposes faults on real envtest;
-//   - guesttest, which fakes the runtime for the tests of all these.
+//   - hooktest, which fakes the runtime for the tests of all these.
 //
 // One goroutine of a bubble runs at a time, until it blocks. The state in these packages therefore needs no locks, as long
 // as each hook ignores callers from outside the bubble. The exceptions are real*.go, which serve vmreplay confirm without a bubble.
@@ -127,11 +127,7 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		}
 		pod.EnterSuite(env, s.Isolated, s.PrivateFiles)
 		entries.Start = patched.TimerTime()
-		h := &host{Env: env, takeBlocks: tracing.TakeBlocks, journal: entries, scopes: testscope.New(s.Seed), samples: samples}
-		h.shortcuts = journal.NewShortcutPolicy(s.Search, func(kind wire.Shortcut) { entries.Write(wire.JournalEntry{Shortcut: kind}) })
-		if s.Search == nil || s.Search.ReportsPlan {
-			h.planner = installPlanner(func(part wire.PlanPart) { entries.Write(wire.JournalEntry{Plan: &part}) })
-		}
+		h := newHost(env, &s, entries, samples)
 		installDetector(h, s.Detector)
 		installFinalizers()
 		h.workload = installWorkload(h.shortcuts, entries.Elapsed, func() { bubble.ReportProgress(env) })
@@ -164,9 +160,7 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 			bubble.ReportRecoveredPanics()
 			testing.Init()
 			takeShare(h, s.Share)
-			for name, value := range s.Defaults {
-				setDefault(name, value)
-			}
+			setDefaults(s.Defaults)
 			main()
 		}()
 		patched.EnterSimulator()
@@ -181,6 +175,12 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		entries.Append(wire.JournalEntry{Refusal: err.Error()})
 	}
 	return err
+}
+
+func setDefaults(values map[string]string) {
+	for name, value := range values {
+		setDefault(name, value)
+	}
 }
 
 // setDefault sets a flag, if the binary has it and has not parsed its arguments yet.
@@ -216,6 +216,15 @@ type host struct {
 	resync *queues.Resyncer
 	// takeBlocks returns nothing unless the binary has counters.
 	takeBlocks func() []uint64
+}
+
+func newHost(env *agent.Env, s *wire.BinarySettings, entries *journal.JournalFile, samples *machine.Sampler) *host {
+	h := &host{Env: env, takeBlocks: tracing.TakeBlocks, journal: entries, scopes: testscope.New(s.Seed), samples: samples}
+	h.shortcuts = journal.NewShortcutPolicy(s.Search, func(kind wire.Shortcut) { entries.Write(wire.JournalEntry{Shortcut: kind}) })
+	if s.Search == nil || s.Search.ReportsPlan {
+		h.planner = installPlanner(func(part wire.PlanPart) { entries.Write(wire.JournalEntry{Plan: &part}) })
+	}
+	return h
 }
 
 // tell returns when the host has handled the event. That takes no virtual time.

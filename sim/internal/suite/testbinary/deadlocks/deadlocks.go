@@ -18,14 +18,14 @@ const maxBystanders = 3
 type deadlockBuilder struct {
 	*snapshot
 	scopes *testscope.TestScopes
-	test   *testscope.TestScope
+	test   *testscope.StartedTest
 	// numbered holds the IDs of goroutines, by wire.GoroutinePlace.Goroutine.
 	numbered []uint64
 	result   wire.Deadlock
 }
 
 // AtFailure returns the deadlock among locks that accompanies a failed assertion, or nil. test may be nil.
-func AtFailure(test *testscope.TestScope, tests *testscope.TestScopes) *wire.Deadlock {
+func AtFailure(test *testscope.StartedTest, tests *testscope.TestScopes) *wire.Deadlock {
 	if test == nil || patched.CallerID() == 0 {
 		return nil
 	}

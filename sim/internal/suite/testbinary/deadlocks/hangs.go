@@ -12,7 +12,7 @@ import (
 // waitingInTests returns the goroutines of the running tests, except those that only wait for other tests.
 func waitingInTests(s *snapshot, tests *testscope.TestScopes) (found []*seenGoroutine) {
 	for _, test := range tests.Running {
-		if slices.ContainsFunc(tests.Running, func(part *testscope.TestScope) bool { return part != test && tests.IsInside(part, test) }) {
+		if slices.ContainsFunc(tests.Running, func(part *testscope.StartedTest) bool { return part != test && tests.IsInside(part, test) }) {
 			continue
 		}
 		if g := s.goroutineOf(test, tests); g != nil && stacks.PackageOf(g.waitingFrame()) != "testing" {
@@ -46,7 +46,7 @@ func AllTestsWaitBehindCycles(all *testscope.TestScopes) bool {
 
 // ExplainHangs calls report for each running test, and returns true. It returns false if no test waits, or if one is in a
 // long wait for a timer.
-func ExplainHangs(all *testscope.TestScopes, report func(*testscope.TestScope, *wire.Deadlock)) bool {
+func ExplainHangs(all *testscope.TestScopes, report func(*testscope.StartedTest, *wire.Deadlock)) bool {
 	s := takeSnapshot()
 	tests := waitingInTests(s, all)
 	sleepsLong := slices.ContainsFunc(tests, func(g *seenGoroutine) bool { return g.goesOnByItself() && g.hasWaited(LastingWait) })

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -25,9 +25,9 @@ func snapshotOf(waited time.Duration, all []waiter) *snapshot {
 	s := &snapshot{byID: map[uint64]*seenGoroutine{}}
 	for i, w := range all {
 		g := &seenGoroutine{goroutineState: goroutineState{id: uint64(i + 1), wait: w.wait, lock: uintptr(w.holder)}}
-		g.frames = guesttest.StackOf(guesttest.ReconcileFrame)
+		g.frames = hooktest.StackOf(hooktest.ReconcileFrame)
 		if w.frame != "" {
-			g.frames = guesttest.StackOf(w.frame)
+			g.frames = hooktest.StackOf(w.frame)
 		}
 		s.all = append(s.all, g)
 		s.byID[g.id] = g
@@ -36,8 +36,8 @@ func snapshotOf(waited time.Duration, all []waiter) *snapshot {
 }
 
 func TestShapesOfLockChains(t *testing.T) {
-	guesttest.WithOwnModule(t)
-	guesttest.NewFakeRuntime()
+	hooktest.WithOwnModule(t)
+	hooktest.NewFakeRuntime()
 	const exited, briefly = 99, time.Millisecond
 	behind := func(holder uint64) waiter { return waiter{wait: wire.WaitsForMutex, holder: holder} }
 	sends := waiter{wait: wire.WaitsToSend}
@@ -62,7 +62,7 @@ func TestShapesOfLockChains(t *testing.T) {
 	} {
 		s := snapshotOf(c.waited, c.all)
 		chain := s.chainFrom(s.all[0])
-		guesttest.ExpectEqual(t, name, chain.shape, c.shape)
-		guesttest.ExpectEqual(t, name+": is certain", chain.isCertain(), c.isCertain)
+		hooktest.ExpectEqual(t, name, chain.shape, c.shape)
+		hooktest.ExpectEqual(t, name+": is certain", chain.isCertain(), c.isCertain)
 	}
 }

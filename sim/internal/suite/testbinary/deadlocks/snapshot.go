@@ -70,7 +70,7 @@ func takeSnapshot() *snapshot {
 }
 
 // goroutineOf returns the goroutine that runs a test, or nil. Ginkgo and synctest.Test start further ones, so the latest counts.
-func (s *snapshot) goroutineOf(test *testscope.TestScope, tests *testscope.TestScopes) *seenGoroutine {
+func (s *snapshot) goroutineOf(test *testscope.StartedTest, tests *testscope.TestScopes) *seenGoroutine {
 	for _, g := range slices.Backward(s.all) {
 		if tests.All[g.test] == test && slices.ContainsFunc(g.stack(), runsTestOrExample) {
 			return g

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 )
 
 func TestLinksLeadOutOfTheTemporaryFolder(t *testing.T) {
@@ -24,6 +24,6 @@ func TestLinksLeadOutOfTheTemporaryFolder(t *testing.T) {
 		"/temp/absolute": "/crds", "/temp/relative/a.yaml": "/crds/a.yaml", "/temp/chain/a.yaml": "/crds/a.yaml",
 		"/temp/cycle": "/temp/cycle", "/temp/plain": "/temp/plain", "/own/a.yaml": "/own/a.yaml",
 	} {
-		guesttest.ExpectEqual(t, name, followTemporaryLinks(top+name, []string{temp}), top+want)
+		hooktest.ExpectEqual(t, name, followTemporaryLinks(top+name, []string{temp}), top+want)
 	}
 }

@@ -17,7 +17,7 @@ type isolatedUses struct {
 	journal *journal.JournalFile
 	// began is the real time at the start of the run, as fileClockNow returns it.
 	began int64
-	// hasSetUpEntry is TestScope.HasIsolatedUse for what runs outside the tests.
+	// hasSetUpEntry is StartedTest.HasIsolatedUse for what runs outside the tests.
 	hasSetUpEntry bool
 }
 

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -21,7 +21,7 @@ func TestBusyCall(t *testing.T) {
 		"": {},
 	} {
 		caller, callee := busyCall(strings.Fields(stack), "a.com/m")
-		guesttest.ExpectEqual(t, stack, [2]string{caller, callee}, want)
+		hooktest.ExpectEqual(t, stack, [2]string{caller, callee}, want)
 	}
 }
 
@@ -35,13 +35,13 @@ func TestASampleAllocatesNothing(t *testing.T) {
 	s.module = "m"
 	stack := []string{"rsa.GenerateKey", "m.renew"}
 	runningFunctions = func([]uintptr, []string) []string { return stack }
-	s.Observe(wire.TestProgress{Test: guesttest.GoTest("Test\n"), State: wire.Running})
+	s.Observe(wire.TestProgress{Test: hooktest.GoTest("Test\n"), State: wire.Running})
 
-	guesttest.ExpectEqual(t, "allocations", testing.AllocsPerRun(1, s.take), 0)
+	hooktest.ExpectEqual(t, "allocations", testing.AllocsPerRun(1, s.take), 0)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	line := fmt.Sprintf(wire.SampleFormat, "Test\n", "m.renew", "rsa.GenerateKey")
-	guesttest.ExpectEqual(t, "samples", string(text), line+line) // AllocsPerRun begins with a call that it does not count
+	hooktest.ExpectEqual(t, "samples", string(text), line+line) // AllocsPerRun begins with a call that it does not count
 }

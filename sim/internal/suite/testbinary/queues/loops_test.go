@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/journal"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -31,7 +31,7 @@ type worker struct {
 func withWorker(t *testing.T, allowsShortcuts bool, test func(*testing.T, *worker)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		guesttest.NewFakeRuntime()
+		hooktest.NewFakeRuntime()
 		w := &worker{queue: &queue{name: "stamper", streaks: map[any]*streak{}, waiting: map[any]bool{}}}
 		allowed := journal.NewShortcutPolicy(&wire.SearchSettings{AllowsShortcuts: allowsShortcuts}, func(kind wire.Shortcut) { w.taken = append(w.taken, kind) })
 		w.LoopWatch = &LoopWatch{shortcuts: allowed, working: map[uint64]*streak{}}
@@ -48,7 +48,7 @@ func request(method, body string) *http.Request {
 // pass makes one reconcile, and returns how long the worker has paused before it.
 func (w *worker) pass(method string, value int) time.Duration {
 	w.passes++
-	paused := guesttest.TimeOf(func() { w.observe(w.queue, protocol.QueueGet, "default/one") })
+	paused := hooktest.TimeOf(func() { w.observe(w.queue, protocol.QueueGet, "default/one") })
 	time.Sleep(writeTime)
 	w.ObserveWrite(request(method, fmt.Sprintf(`{"resourceVersion":"%d","value":%d}`, w.passes, value)), wire.ActorController)
 	w.observe(w.queue, protocol.QueueAdd, "default/one")
@@ -72,14 +72,14 @@ func TestALoopIsReportedOnceAndPausesOnlyWithShortcuts(t *testing.T) {
 			withWorker(t, isAllowed, func(t *testing.T, w *worker) {
 				paused := w.update(loopLength-5, period)
 				isCycle := period != noPeriod
-				guesttest.ExpectEqual(t, name+": reported early", w.reported != nil, isCycle)
+				hooktest.ExpectEqual(t, name+": reported early", w.reported != nil, isCycle)
 				paused += w.update(50, period)
-				guesttest.ExpectEqual(t, name+": reported", w.reported[0], "stamper default/one")
-				guesttest.ExpectEqual(t, name+": paused", paused > 0, isAllowed)
-				guesttest.ExpectEqual(t, name+": counts as a shortcut", w.taken != nil, isAllowed)
+				hooktest.ExpectEqual(t, name+": reported", w.reported[0], "stamper default/one")
+				hooktest.ExpectEqual(t, name+": paused", paused > 0, isAllowed)
+				hooktest.ExpectEqual(t, name+": counts as a shortcut", w.taken != nil, isAllowed)
 				reports := len(w.reported)
 				w.update(2*loopLength, period)
-				guesttest.ExpectEqual(t, name+": reports", len(w.reported), reports)
+				hooktest.ExpectEqual(t, name+": reports", len(w.reported), reports)
 			})
 		}
 	}
@@ -103,8 +103,8 @@ func TestWhatIsNoLoopGetsNoPause(t *testing.T) {
 		},
 	} {
 		withWorker(t, true, func(t *testing.T, w *worker) {
-			guesttest.ExpectEqual(t, name, work(w), 0)
-			guesttest.ExpectEqual(t, name+": shortcuts", w.taken, nil)
+			hooktest.ExpectEqual(t, name, work(w), 0)
+			hooktest.ExpectEqual(t, name+": shortcuts", w.taken, nil)
 		})
 	}
 }
@@ -118,9 +118,9 @@ func TestWhatEndsThePausesOfACycle(t *testing.T) {
 	} {
 		withWorker(t, true, func(t *testing.T, w *worker) {
 			w.update(40, 3)
-			guesttest.ExpectEqual(t, name+": pause before", w.update(1, 3), maxPause)
+			hooktest.ExpectEqual(t, name+": pause before", w.update(1, 3), maxPause)
 			change(w)
-			guesttest.ExpectEqual(t, name+": pause afterwards", w.update(1, noPeriod), 0)
+			hooktest.ExpectEqual(t, name+": pause afterwards", w.update(1, noPeriod), 0)
 		})
 	}
 }
@@ -129,13 +129,13 @@ func TestAnEndlessLoopPausesBesideAnEventually(t *testing.T) {
 	withWorker(t, true, func(t *testing.T, w *worker) {
 		w.update(loopLength+10, 3)
 		w.observePoll(time.Now().Add(-time.Second), 2*time.Second, time.Second)
-		guesttest.ExpectEqual(t, "pause", w.update(1, 3), maxPause)
+		hooktest.ExpectEqual(t, "pause", w.update(1, 3), maxPause)
 	})
 }
 
 func TestAKeyThatEnqueuesItselfLetsTimePass(t *testing.T) {
 	withWorker(t, false, func(t *testing.T, w *worker) {
-		took := guesttest.TimeOf(func() {
+		took := hooktest.TimeOf(func() {
 			for range 10 * instantReconciles {
 				for _, op := range []string{protocol.QueueAdd, protocol.QueueGet, protocol.QueueDone} {
 					w.observe(w.queue, op, "default/one")
@@ -150,8 +150,8 @@ func TestAKeyThatEnqueuesItselfLetsTimePass(t *testing.T) {
 
 func TestComparableBodies(t *testing.T) {
 	first := comparableBody(request(http.MethodPut, `{"resourceVersion":"9","a":1}`))
-	guesttest.ExpectEqual(t, "body with another version", comparableBody(request(http.MethodPut, `{"resourceVersion":"10","a":1}`)), first)
+	hooktest.ExpectEqual(t, "body with another version", comparableBody(request(http.MethodPut, `{"resourceVersion":"10","a":1}`)), first)
 	patch := request(http.MethodPatch, `[]`)
 	patch.Header.Set("Content-Type", "application/json-patch+json")
-	guesttest.ExpectEqual(t, "JSON patch", comparableBody(patch), nil)
+	hooktest.ExpectEqual(t, "JSON patch", comparableBody(patch), nil)
 }

@@ -6,16 +6,16 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 )
 
 // pollTimes plays an Eventually that fails, and returns the times of its polls.
 func pollTimes(t *testing.T, allowsShortcuts bool, limit, interval, changeAt time.Duration) (polls []time.Duration) {
 	t.Helper()
 	synctest.Test(t, func(*testing.T) {
-		guesttest.NewFakeRuntime()
+		hooktest.NewFakeRuntime()
 		onPoll = func(time.Time, time.Duration, time.Duration) <-chan time.Time { return nil }
-		changed := installPolling(guesttest.Shortcuts(allowsShortcuts))
+		changed := installPolling(hooktest.Shortcuts(allowsShortcuts))
 		began := time.Now()
 		change := time.After(changeAt)
 		for time.Since(began) < limit {
@@ -37,7 +37,7 @@ func pollTimes(t *testing.T, allowsShortcuts bool, limit, interval, changeAt tim
 
 func TestAnEventuallyPollsRarelyOnlyWithShortcuts(t *testing.T) {
 	const limit, interval, changeAt = time.Minute, 100 * time.Millisecond, 30*time.Second + time.Millisecond
-	guesttest.ExpectEqual(t, "polls without shortcuts", len(pollTimes(t, false, limit, interval, changeAt)), int(limit/interval))
+	hooktest.ExpectEqual(t, "polls without shortcuts", len(pollTimes(t, false, limit, interval, changeAt)), int(limit/interval))
 
 	polls := pollTimes(t, true, limit, interval, changeAt)
 	seesChange := slices.ContainsFunc(polls, func(at time.Duration) bool { return changeAt < at && at <= changeAt+interval })

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -15,14 +15,14 @@ import (
 // A playedQueue is one queue with the key "a". The test sets its clock, and says which goroutines have ended.
 type playedQueue struct {
 	*StateRecorder
-	runtime *guesttest.FakeRuntime
+	runtime *hooktest.FakeRuntime
 	record  *queueRecord
 	now     time.Duration
 	ended   []uint64
 }
 
 func newPlayedQueue(byPriority bool) *playedQueue {
-	q := &playedQueue{runtime: guesttest.NewFakeRuntime(), record: newQueueRecord("orders", byPriority), now: time.Second}
+	q := &playedQueue{runtime: hooktest.NewFakeRuntime(), record: newQueueRecord("orders", byPriority), now: time.Second}
 	q.StateRecorder = NewStateRecorder(func() time.Duration { return q.now })
 	return q
 }
@@ -45,7 +45,7 @@ func (q *playedQueue) expectPending(t *testing.T, when string, want ...wire.Pend
 	for i := range got {
 		got[i].Reconciled = nil
 	}
-	guesttest.ExpectEqual(t, when, got, want)
+	hooktest.ExpectEqual(t, when, got, want)
 }
 
 const add, get, done = protocol.QueueAdd, protocol.QueueGet, protocol.QueueDone
@@ -81,14 +81,14 @@ func TestAPendingKeyHasItsLastReconciles(t *testing.T) {
 		q.do(get, add, done)
 		q.now += time.Second
 	}
-	guesttest.ExpectEqual(t, "the starts", q.state().Pending[0].Reconciled, []time.Duration{3 * time.Second, 4 * time.Second, 5 * time.Second})
+	hooktest.ExpectEqual(t, "the starts", q.state().Pending[0].Reconciled, []time.Duration{3 * time.Second, 4 * time.Second, 5 * time.Second})
 }
 
 func TestAWorkerThatReturnsHasStoppedAndOneThatExitsHasEnded(t *testing.T) {
 	q := newPlayedQueue(false)
 	q.do(add, get, done)
 	q.ended = []uint64{q.runtime.Caller}
-	guesttest.ExpectEqual(t, "after a return", q.state(), wire.QueueState{Name: "orders", LastUsed: q.now, IsStopped: true})
+	hooktest.ExpectEqual(t, "after a return", q.state(), wire.QueueState{Name: "orders", LastUsed: q.now, IsStopped: true})
 
 	q = newPlayedQueue(false)
 	patched.CallerID = func() uint64 { return 0 } // no snapshot
@@ -104,8 +104,8 @@ func TestAWorkerThatReturnsHasStoppedAndOneThatExitsHasEnded(t *testing.T) {
 	<-exited
 	q.ended = []uint64{q.runtime.Caller}
 	ended := wire.EndedWorker{Key: "a", Message: failure.Message, Place: failure.Place}
-	guesttest.ExpectEqual(t, "after Fatal", q.state(), wire.QueueState{Name: "orders", LastUsed: q.now, EndedWorkers: []wire.EndedWorker{ended}})
-	guesttest.ExpectEqual(t, "the reconcile of the failure", failure.Reconcile, &wire.FailedReconcile{Queue: "orders", Key: "a"})
+	hooktest.ExpectEqual(t, "after Fatal", q.state(), wire.QueueState{Name: "orders", LastUsed: q.now, EndedWorkers: []wire.EndedWorker{ended}})
+	hooktest.ExpectEqual(t, "the reconcile of the failure", failure.Reconcile, &wire.FailedReconcile{Queue: "orders", Key: "a"})
 }
 
 func TestAResyncEnqueuesEachKeyOfItsScopeOnce(t *testing.T) {
@@ -137,6 +137,6 @@ func TestAResyncEnqueuesEachKeyOfItsScopeOnce(t *testing.T) {
 		for _, enqueue := range r.keys(scope) {
 			enqueue()
 		}
-		guesttest.ExpectEqual(t, "the enqueued keys", enqueued, want)
+		hooktest.ExpectEqual(t, "the enqueued keys", enqueued, want)
 	}
 }

@@ -47,7 +47,7 @@ type lastReading struct {
 }
 
 // beginClock prepares a test's faults. It returns how far it has set the clock ahead for a boundary.
-func (s *StallObserver) beginClock(test *testscope.TestScope, faults []wire.ClockFault) (ahead time.Duration) {
+func (s *StallObserver) beginClock(test *testscope.StartedTest, faults []wire.ClockFault) (ahead time.Duration) {
 	c := &clockRecord{planned: slices.Clone(faults), counts: map[string]int{}, surveyed: map[int][]wire.SurveyedReading{}}
 	s.recordOf(test).clock = c
 	c.start = patched.SetClockAhead(0)

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -23,12 +23,12 @@ func TestATestStartsItsLeadBeforeTheNextBoundary(t *testing.T) {
 		{wire.DayEnds, 3 * time.Second, "23:59:57.000"},
 	} {
 		ahead := untilLead(noon.UnixNano(), wire.ClockFault{ClockPoint: wire.ClockPoint{Event: c.event}, Length: c.lead})
-		guesttest.ExpectEqual(t, string(c.event), noon.Add(ahead).Format("15:04:05.000"), c.want)
+		hooktest.ExpectEqual(t, string(c.event), noon.Add(ahead).Format("15:04:05.000"), c.want)
 	}
 }
 
 func TestOnlyReadingsThatTheUserSeesHaveAPlace(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	for name, c := range map[string]struct {
 		functions []string
 		want      bool
@@ -48,7 +48,7 @@ func TestOnlyReadingsThatTheUserSeesHaveAPlace(t *testing.T) {
 		}
 		stack = append(stack, runtime.Frame{Function: "example.com/own.TestA", File: "a_test.go"})
 		_, isPlace := siteIn(stack, wire.ReadsClock)
-		guesttest.ExpectEqual(t, name, isPlace, c.want)
+		hooktest.ExpectEqual(t, name, isPlace, c.want)
 	}
 }
 
@@ -56,9 +56,9 @@ func TestClockPointsSurviveTheirText(t *testing.T) {
 	for _, event := range wire.ClockEvents {
 		want := wire.ClockPoint{Event: event, Reading: wire.SyncPoint{Name: "reading in Ledger.Record from the test", N: 2}}
 		got, isValid := wire.ParseClockPoint(want.String())
-		guesttest.ExpectEqual(t, "is valid", isValid, true)
-		guesttest.ExpectEqual(t, "point", got, want)
+		hooktest.ExpectEqual(t, "is valid", isValid, true)
+		hooktest.ExpectEqual(t, "point", got, want)
 	}
 	_, isValid := wire.ParseClockPoint("clock: week ends after the start #1")
-	guesttest.ExpectEqual(t, "an unknown event is valid", isValid, false)
+	hooktest.ExpectEqual(t, "an unknown event is valid", isValid, false)
 }

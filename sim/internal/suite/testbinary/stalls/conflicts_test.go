@@ -5,19 +5,19 @@ import (
 	"testing"
 	"unsafe"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A script plays the operations of some goroutines to a survey.
 type script struct {
-	*guesttest.FakeRuntime
+	*hooktest.FakeRuntime
 	record *syncRecord
 	places map[int]*place
 }
 
 func newScript() *script {
-	s := &script{FakeRuntime: guesttest.NewFakeRuntime(), record: newRecord(wire.StallPlan{}), places: map[int]*place{}}
+	s := &script{FakeRuntime: hooktest.NewFakeRuntime(), record: newRecord(wire.StallPlan{}), places: map[int]*place{}}
 	s.record.conflicts = newConflicts()
 	return s
 }
@@ -60,7 +60,7 @@ func TestAGoStatementOrdersOnlyWhatPrecedesIt(t *testing.T) {
 	s.does(testGoroutine, wire.SyncLock, late, 2)
 	s.does(worker, wire.SyncLock, early, 3)
 	s.does(worker, wire.SyncLock, late, 4)
-	guesttest.ExpectEqual(t, "conflicts", s.pairs(), [][3]int{{2, 1, 4}})
+	hooktest.ExpectEqual(t, "conflicts", s.pairs(), [][3]int{{2, 1, 4}})
 }
 
 func TestAChannelOrdersTheUsesOfALock(t *testing.T) {
@@ -79,7 +79,7 @@ func TestAChannelOrdersTheUsesOfALock(t *testing.T) {
 		s.does(worker, wire.SyncLock, lock, 2)
 		s.does(worker, wire.SyncClose, done, 3)
 		s.does(testGoroutine, wire.SyncLock, lock, 4)
-		guesttest.ExpectEqual(t, "conflicts after "+string(verb), s.pairs(), want)
+		hooktest.ExpectEqual(t, "conflicts after "+string(verb), s.pairs(), want)
 	}
 }
 
@@ -92,10 +92,10 @@ func TestAPairOfLinesKeepsItsFirstAndLastConflict(t *testing.T) {
 		s.does(testGoroutine, wire.SyncLock, lock, 2)
 		s.does(testGoroutine, wire.SyncLock, lock, 2)
 	}
-	guesttest.ExpectEqual(t, "conflicts", s.pairs(), [][3]int{{1, 1, 2}, {1, 5, 2}, {2, 2, 1}, {2, 8, 1}})
+	hooktest.ExpectEqual(t, "conflicts", s.pairs(), [][3]int{{1, 1, 2}, {1, 5, 2}, {2, 2, 1}, {2, 8, 1}})
 	midways := s.record.byID[1].midways
-	guesttest.ExpectEqual(t, "places between whose steps the worker could come", len(midways), 1)
-	guesttest.ExpectEqual(t, "the later of those steps", midways[0].RivalPoint.N, 2)
+	hooktest.ExpectEqual(t, "places between whose steps the worker could come", len(midways), 1)
+	hooktest.ExpectEqual(t, "the later of those steps", midways[0].RivalPoint.N, 2)
 }
 
 func TestSignalsOfAWaitGroupDoNotConflict(t *testing.T) {
@@ -104,14 +104,14 @@ func TestSignalsOfAWaitGroupDoNotConflict(t *testing.T) {
 	first, second := s.starts(testGoroutine), s.starts(testGoroutine)
 	s.does(first, wire.SyncSignal, group, 1)
 	s.does(second, wire.SyncSignal, group, 1)
-	guesttest.ExpectEqual(t, "conflicts", s.pairs(), nil)
+	hooktest.ExpectEqual(t, "conflicts", s.pairs(), nil)
 }
 
 func TestALockOfAnotherLibraryCountsAsItsCaller(t *testing.T) {
 	metrics := runtime.Frame{Function: "example.com/metrics.(*Vec).With", File: "vec.go", Line: 1}
 	framework := runtime.Frame{Function: "sigs.k8s.io/controller-runtime/pkg/internal/controller.handle", File: "controller.go", Line: 2}
 	own := wire.StackLine{File: "reconciler.go", Line: 3}
-	guesttest.ExpectEqual(t, "with a line of the user's", countedLine([]runtime.Frame{metrics, framework}, []wire.StackLine{own}), own)
-	guesttest.ExpectEqual(t, "without one", countedLine([]runtime.Frame{metrics, framework}, nil).File, framework.File)
-	guesttest.ExpectEqual(t, "without a framework", countedLine([]runtime.Frame{metrics}, nil).File, metrics.File)
+	hooktest.ExpectEqual(t, "with a line of the user's", countedLine([]runtime.Frame{metrics, framework}, []wire.StackLine{own}), own)
+	hooktest.ExpectEqual(t, "without one", countedLine([]runtime.Frame{metrics, framework}, nil).File, framework.File)
+	hooktest.ExpectEqual(t, "without a framework", countedLine([]runtime.Frame{metrics}, nil).File, metrics.File)
 }

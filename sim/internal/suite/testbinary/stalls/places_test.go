@@ -3,22 +3,22 @@ package stalls
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func TestWhereAGoroutineCanStall(t *testing.T) {
-	guesttest.WithOwnModule(t)
-	guesttest.NewFakeRuntime()
+	hooktest.WithOwnModule(t)
+	hooktest.NewFakeRuntime()
 	for caller, want := range map[string]bool{
-		guesttest.ReconcileFrame:            true,
-		guesttest.LibraryFrame:              true,
+		hooktest.ReconcileFrame:             true,
+		hooktest.LibraryFrame:               true,
 		"net/http.(*Transport).getConn":     false,
 		"github.com/onsi/gomega.Eventually": false,
 	} {
-		stack := guesttest.StackOf("vmreplay/testbinary.hook", "runtime.askForStall", "sync.(*Mutex).Lock", caller, guesttest.TestFileFrame)
+		stack := hooktest.StackOf("vmreplay/testbinary.hook", "runtime.askForStall", "sync.(*Mutex).Lock", caller, hooktest.TestFileFrame)
 		site, isPlace := siteIn(stack, wire.SyncLock)
-		guesttest.ExpectEqual(t, caller, isPlace, want)
-		guesttest.ExpectEqual(t, caller+": site", site, 3)
+		hooktest.ExpectEqual(t, caller, isPlace, want)
+		hooktest.ExpectEqual(t, caller+": site", site, 3)
 	}
 }

@@ -68,7 +68,7 @@ func Install(tests *testscope.TestScopes, entries *journal.JournalFile, settings
 }
 
 // Begin starts to observe a test, and returns wire.TestProgress.ClockAhead. The set-up of a suite gets no faults.
-func (s *StallObserver) Begin(test *testscope.TestScope) (clockAhead time.Duration) {
+func (s *StallObserver) Begin(test *testscope.StartedTest) (clockAhead time.Duration) {
 	if s == nil || test.Kind == wire.SuiteNode {
 		return 0
 	}
@@ -97,7 +97,7 @@ func (s *StallObserver) Begin(test *testscope.TestScope) (clockAhead time.Durati
 }
 
 // recordOf returns nil unless the run observes the goroutines of a test, which may be nil.
-func (s *StallObserver) recordOf(test *testscope.TestScope) *syncRecord {
+func (s *StallObserver) recordOf(test *testscope.StartedTest) *syncRecord {
 	if s == nil || test == nil || test.Index >= len(s.records) {
 		return nil
 	}
@@ -105,7 +105,7 @@ func (s *StallObserver) recordOf(test *testscope.TestScope) *syncRecord {
 }
 
 // End reports a test, which may be nil, at its end or at its first failure. The test gets no further stalls.
-func (s *StallObserver) End(test *testscope.TestScope) {
+func (s *StallObserver) End(test *testscope.StartedTest) {
 	record := s.recordOf(test)
 	if record == nil {
 		return

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/guesttest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -17,21 +17,21 @@ func lockIn(id int, function string) *place {
 }
 
 func TestAPlannedStallHoldsOneVisitOfItsName(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	stall := wire.PlannedStall{SyncPoint: wire.SyncPoint{Name: "lock in Get", N: 3}, Delay: time.Second}
 	r := newRecord(wire.StallPlan{Stalls: []wire.PlannedStall{stall}, OnlyStalls: true})
-	guesttest.ExpectEqual(t, "observes locks", r.needs(wire.SyncLock), true)
-	guesttest.ExpectEqual(t, "observes sends", r.needs(wire.SyncSend), false)
+	hooktest.ExpectEqual(t, "observes locks", r.needs(wire.SyncLock), true)
+	hooktest.ExpectEqual(t, "observes sends", r.needs(wire.SyncSend), false)
 	var delays []time.Duration
 	for _, p := range []*place{lockIn(1, "Get"), lockIn(2, "Put"), lockIn(3, "Get"), lockIn(1, "Get"), lockIn(1, "Get")} {
 		delays = append(delays, r.delayAt(r.visit(p, 0)))
 	}
-	guesttest.ExpectEqual(t, "delays", delays, []time.Duration{0, 0, 0, time.Second, 0})
-	guesttest.ExpectEqual(t, "observes locks afterwards", r.needs(wire.SyncLock), false)
+	hooktest.ExpectEqual(t, "delays", delays, []time.Duration{0, 0, 0, time.Second, 0})
+	hooktest.ExpectEqual(t, "observes locks afterwards", r.needs(wire.SyncLock), false)
 }
 
 func TestNoiseRepeatsAndStaysWithinItsLimits(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	for seed := range uint64(50) {
 		noise := wire.StallNoise{Seed: seed, Rate: 0.5, Longest: 100 * time.Millisecond, Total: 150 * time.Millisecond, Most: 4}
 		draw := func() (stalls []time.Duration) {
@@ -44,7 +44,7 @@ func TestNoiseRepeatsAndStaysWithinItsLimits(t *testing.T) {
 			return stalls
 		}
 		stalls := draw()
-		guesttest.ExpectEqual(t, "a second run", draw(), stalls)
+		hooktest.ExpectEqual(t, "a second run", draw(), stalls)
 		var total, longest time.Duration
 		for _, delay := range stalls {
 			total += delay
@@ -57,7 +57,7 @@ func TestNoiseRepeatsAndStaysWithinItsLimits(t *testing.T) {
 }
 
 func TestLeaderElectionGetsOnlyThePlannedStalls(t *testing.T) {
-	guesttest.NewFakeRuntime()
+	hooktest.NewFakeRuntime()
 	saved := wire.PlannedStall{SyncPoint: wire.SyncPoint{Name: "lock in Renew", N: 2}, Delay: time.Second}
 	noise := wire.StallNoise{Rate: 1000, Longest: time.Second, Total: time.Minute, Most: 4}
 	r := newRecord(wire.StallPlan{Stalls: []wire.PlannedStall{saved}, Noise: noise})
@@ -67,8 +67,8 @@ func TestLeaderElectionGetsOnlyThePlannedStalls(t *testing.T) {
 	for range 3 {
 		delays = append(delays, r.delayAt(r.visit(renewal, 0)))
 	}
-	guesttest.ExpectEqual(t, "delays", delays, []time.Duration{0, time.Second, 0})
-	guesttest.ExpectEqual(t, "another place stalls", r.delayAt(r.visit(lockIn(2, "Get"), 0)) > 0, true)
+	hooktest.ExpectEqual(t, "delays", delays, []time.Duration{0, time.Second, 0})
+	hooktest.ExpectEqual(t, "another place stalls", r.delayAt(r.visit(lockIn(2, "Get"), 0)) > 0, true)
 }
 
 func TestTimersOfOnePlaceAreSummarized(t *testing.T) {
@@ -79,5 +79,5 @@ func TestTimersOfOnePlaceAreSummarized(t *testing.T) {
 		r.add(lockIn(1, "Poll"), wire.TimerUse{Length: time.Duration(timers - i)}, &firedAt)
 	}
 	r.add(lockIn(1, "Poll"), wire.TimerUse{Length: time.Hour}, new(int64))
-	guesttest.ExpectEqual(t, "summary", r.summary(start), []wire.TimerUse{{Length: 1, Firings: timers, FiredAt: timers - 1}})
+	hooktest.ExpectEqual(t, "summary", r.summary(start), []wire.TimerUse{{Length: 1, Firings: timers, FiredAt: timers - 1}})
 }

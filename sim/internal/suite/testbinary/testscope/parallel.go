@@ -17,7 +17,7 @@ func (s *TestScopes) GoTest() string {
 }
 
 // Failing returns the scope, which may be nil, of the test that the caller fails, and the name for wire.GuestEvent.Test.
-func (s *TestScopes) Failing(call FailedCall) (*TestScope, string) {
+func (s *TestScopes) Failing(call FailedCall) (*StartedTest, string) {
 	current := s.Current()
 	if !s.MayOverlap {
 		return current, ""

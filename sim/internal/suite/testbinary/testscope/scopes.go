@@ -32,18 +32,18 @@ var LinksEnvtest bool
 type TestScopes struct {
 	seed uint64
 	// All holds nil, and then the tests in the order of their starts.
-	All        []*TestScope
-	Unfinished map[wire.Test]*TestScope
+	All        []*StartedTest
+	Unfinished map[wire.Test]*StartedTest
 	// Running holds the unfinished tests that are not paused, in the order in which they have begun, resumed or been activated.
-	Running []*TestScope
+	Running []*StartedTest
 	// starts counts the tests of each name, because -count repeats them.
 	starts map[string]int
 	// MayOverlap reports that a search lets parallel tests overlap, and HasParallel that a test has called Parallel.
 	MayOverlap, HasParallel bool
 }
 
-// A TestScope is a test that has begun.
-type TestScope struct {
+// A StartedTest is a test that has begun.
+type StartedTest struct {
 	wire.Test
 	// Index is the position in TestScopes.All.
 	Index int
@@ -65,12 +65,12 @@ type TestScope struct {
 
 // New takes the seed of the run, from which each test may get a seed of its own.
 func New(seed uint64) *TestScopes {
-	return &TestScopes{seed: seed, All: []*TestScope{nil}, Unfinished: map[wire.Test]*TestScope{}, starts: map[string]int{}}
+	return &TestScopes{seed: seed, All: []*StartedTest{nil}, Unfinished: map[wire.Test]*StartedTest{}, starts: map[string]int{}}
 }
 
 // Observe takes the new state of a test, on the goroutine that runs the test or its nodes. It returns the test's scope, which
 // is nil for a test that ends without having begun, and whether the test begins now.
-func (s *TestScopes) Observe(p wire.TestProgress) (_ *TestScope, begins bool) {
+func (s *TestScopes) Observe(p wire.TestProgress) (_ *StartedTest, begins bool) {
 	test := s.Unfinished[p.Test]
 	begins = test == nil
 	if begins && p.State != wire.Running {
@@ -79,7 +79,7 @@ func (s *TestScopes) Observe(p wire.TestProgress) (_ *TestScope, begins bool) {
 	if begins {
 		test = s.begin(p.Test)
 	}
-	s.Running = slices.DeleteFunc(s.Running, func(other *TestScope) bool { return other == test })
+	s.Running = slices.DeleteFunc(s.Running, func(other *StartedTest) bool { return other == test })
 	switch p.State {
 	case wire.Running:
 		s.Running = append(s.Running, test)
@@ -94,8 +94,8 @@ func (s *TestScopes) Observe(p wire.TestProgress) (_ *TestScope, begins bool) {
 	return test, begins
 }
 
-func (s *TestScopes) begin(t wire.Test) *TestScope {
-	test := &TestScope{Test: t, Index: len(s.All), outer: *TestOfGoroutine(), BeganAt: patched.TimerTime(), EarlierStarts: s.starts[t.Name]}
+func (s *TestScopes) begin(t wire.Test) *StartedTest {
+	test := &StartedTest{Test: t, Index: len(s.All), outer: *TestOfGoroutine(), BeganAt: patched.TimerTime(), EarlierStarts: s.starts[t.Name]}
 	s.starts[t.Name]++
 	if outer := s.All[test.outer]; outer != nil {
 		test.IsParallel = outer.IsParallel
@@ -115,7 +115,7 @@ func (s *TestScopes) begin(t wire.Test) *TestScope {
 
 // Current returns the test that the caller works for, or nil. That is the test which has started the goroutine, or else the
 // part of it that runs now. A goroutine from the set-up or from an ended test works for the test that has run last.
-func (s *TestScopes) Current() *TestScope {
+func (s *TestScopes) Current() *StartedTest {
 	owner := s.All[*TestOfGoroutine()]
 	for owner != nil && owner.HasEnded {
 		owner = s.All[owner.outer]
@@ -138,7 +138,7 @@ func (s *TestScopes) IsLeftover() bool {
 }
 
 // IsInside reports whether a test, which may be nil, is another one or a part of it.
-func (s *TestScopes) IsInside(test, outer *TestScope) bool {
+func (s *TestScopes) IsInside(test, outer *StartedTest) bool {
 	for test != nil && test != outer {
 		test = s.All[test.outer]
 	}

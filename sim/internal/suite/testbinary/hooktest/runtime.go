@@ -1,6 +1,6 @@
-// Package guesttest fakes the patched runtime for the tests of package testbinary and its subfolders. It is no part of a test binary
+// Package hooktest fakes the patched runtime for the tests of package testbinary and its subfolders. It is no part of a test binary
 // of the user's.
-package guesttest
+package hooktest
 
 import (
 	"time"

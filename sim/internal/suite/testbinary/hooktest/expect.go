@@ -1,4 +1,4 @@
-package guesttest
+package hooktest
 
 import (
 	"testing"
