@@ -139,7 +139,7 @@ func FuzzParseFrame(f *testing.F) {
 		{Ask: &Query{Next: 7, Points: []QuiescentPoint{{Now: 1, Arrivals: []protocol.Arrival{{Kind: protocol.Request, Header: map[string]string{"Accept": "x"}, Body: []byte("{}")}}}, {Now: 2}}, NoReply: true}},
 		{Alive: true},
 		{Turn: &protocol.Turn{Actions: []protocol.Action{{Kind: protocol.Send, ID: 3, Body: []byte("x")}}, Done: true}},
-		{End: &protocol.Report{Leaks: []string{"a goroutine"}, Branches: []protocol.Branch{{7, time.Second}}, Blocks: []uint64{1 << 63}}},
+		{End: &protocol.Report{Leaks: []string{"a goroutine"}, Branches: []protocol.Branch{{Number: 7, At: time.Second}}, Blocks: []uint64{1 << 63}}},
 	} {
 		f.Add(appendFrame(nil, seed))
 	}

@@ -37,7 +37,7 @@ func recordCacheRead(apiVersion, kind, namespace, name, labels, fields string, f
 	if self.ServesSuite { // the record serves to guess missing inputs, and a suite brings its own
 		return
 	}
-	read := protocol.CacheRead{apiVersion, kind, namespace, name, labels, fields, found}
+	read := protocol.CacheRead{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name, Labels: labels, Fields: fields, Found: found}
 	RecordRead(protocol.Read{Source: protocol.ReadCache, Cache: read, Found: found})
 	cacheReads.Lock()
 	defer cacheReads.Unlock()

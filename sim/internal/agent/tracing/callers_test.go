@@ -24,7 +24,7 @@ func TestSourceLocation(t *testing.T) {
 		{module, "widgets.example/op/vmreplay_election.run", "/src/op/vmreplay_election/election.go", ""},
 		{module, "widgets.example/op/cmd.TestMain", "/src/op/cmd/vmreplay_main_test.go", ""},
 		{"", "main.main", "main.go", ""},
-		{"github.com/vmreplay/vmreplay", simPrefix + "engine.(*Engine).run", "run.go", ""},
+		{"github.com/vmreplay/vmreplay", simPrefix + "internal/engine.(*Engine).run", "run.go", ""},
 		{"github.com/vmreplay/vmreplay", simPrefix + "internal/packs/toy.Run", "toy.go", "sim/internal/packs/toy/toy.go:7 Run"},
 	} {
 		if got := sourceLocation(test.module, own, runtime.Frame{Function: test.function, File: test.file, Line: 7}); got != test.want {
