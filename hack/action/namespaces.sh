@@ -3,7 +3,7 @@
 # starts. The setting applies to the whole machine, so $ALLOW decides: "true", "false", or "auto" for GitHub-hosted
 # runners only, which are discarded after the job. Where the restriction remains, the script prints a notice and succeeds.
 #
-# The workflow in sim/cmd/vmreplay/internal/command/setup.txt has a short form of this script.
+# The workflow in sim/cmd/vmreplay/internal/command/initcmd/setup.txt has a short form of this script.
 set -euo pipefail
 key=kernel.apparmor_restrict_unprivileged_userns
 loss="Started programs may not be isolated, and a search or a scenario that needs one then has no verdict. See docs/reference/limits.md#isolation in vmreplay."

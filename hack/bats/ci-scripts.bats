@@ -127,7 +127,7 @@ action_namespaces() { step namespaces.sh PATH="$PWD/fakes" "$@"; }
 # workflow_namespaces runs the step of init's workflow with sh, as a job in a container does.
 workflow_namespaces() {
   local script
-  script=$(sed -n '/- name: Allow user namespaces/,/- uses:/p' "$checkout/sim/cmd/vmreplay/internal/command/init_workflow.yaml.txt" | sed '1,/run: |/d;$d')
+  script=$(sed -n '/- name: Allow user namespaces/,/- uses:/p' "$checkout/sim/cmd/vmreplay/internal/command/initcmd/init_workflow.yaml.txt" | sed '1,/run: |/d;$d')
   run --separate-stderr env PATH="$PWD/fakes" "$@" /bin/sh -ec "$script"
 }
 
@@ -173,7 +173,7 @@ assert_kernel() {
   action_namespaces RUNNER_ENVIRONMENT=github-hosted ALLOW=no
   assert_exit 2
   assert_regex "$stderr" "expected auto, true or false, found 'no'"
-  assert grep -qF "ALLOW: \${{ runner.environment == 'github-hosted' }}" "$checkout/sim/cmd/vmreplay/internal/command/init_workflow.yaml.txt"
+  assert grep -qF "ALLOW: \${{ runner.environment == 'github-hosted' }}" "$checkout/sim/cmd/vmreplay/internal/command/initcmd/init_workflow.yaml.txt"
   workflow_namespaces ALLOW=false
   assert_kernel 1 'stays on'
   assert [ ! -s sudo ]

@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
-	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/newcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
@@ -33,7 +33,7 @@ A style that is named after a product is a complete binding for that product's c
 				return errors.New("--tree: expected the folder of a controller's source, found nothing")
 			}
 			source.Progress = a.BuildProgress()
-			text, err := command.BindingSkeleton(source, style)
+			text, err := newcmd.BindingSkeleton(source, style)
 			if err != nil {
 				return err
 			}
@@ -50,8 +50,8 @@ A style that is named after a product is a complete binding for that product's c
 	c.Flags().StringVar(&source.Dir, "tree", "", "the folder of the controller's source (required)")
 	c.Flags().StringVar(&source.Package, "package", ".", "the folder of the controller's package in the tree")
 	c.Flags().StringVar(&source.ModFile, "modfile", "", "a file of the tree to use instead of its go.mod")
-	c.Flags().StringVar(&style, "style", "client-go", strings.Join(command.BindingStyles(), " or "))
+	c.Flags().StringVar(&style, "style", "client-go", strings.Join(newcmd.BindingStyles(), " or "))
 	c.Flags().StringVar(&output, "out", "", "write to this new file instead of standard output")
-	cmdline.CompleteWords(c, "style", command.BindingStyles()...)
+	cmdline.CompleteWords(c, "style", newcmd.BindingStyles()...)
 	return c
 }

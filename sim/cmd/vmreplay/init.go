@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/initcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
@@ -86,16 +86,16 @@ See docs/guides/ci.md.`,
 }
 
 // initialize sets up the operator. It sets up only the suites if the user asks for that, or if the module has no operator.
-func initialize(ctx context.Context, o *pipeline.Options, folder string, onlySuites bool) (_ *command.InitSetup, failed []report.Result, _ error) {
+func initialize(ctx context.Context, o *pipeline.Options, folder string, onlySuites bool) (_ *initcmd.InitSetup, failed []report.Result, _ error) {
 	if onlySuites {
-		setup, err := command.InitSuites(ctx, o.Dir)
+		setup, err := initcmd.InitSuites(ctx, o.Dir)
 		return setup, nil, err
 	}
-	setup, failed, err := command.Init(ctx, o, folder)
+	setup, failed, err := initcmd.Init(ctx, o, folder)
 	if !errors.Is(err, discover.ErrNoProgram) {
 		return setup, failed, err
 	}
-	if suites, lacking := command.InitSuites(ctx, o.Dir); lacking == nil {
+	if suites, lacking := initcmd.InitSuites(ctx, o.Dir); lacking == nil {
 		return suites, nil, nil
 	}
 	return nil, nil, err

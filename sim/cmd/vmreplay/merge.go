@@ -21,7 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shardmerge"
 )
 
 const mergeHelp = `merge gives the verdict of a sharded test run or search. It needs every shard of the same run.
@@ -56,7 +56,7 @@ func mergeCommand(a *cli.App) *cobra.Command {
   vmreplay merge shard-*.json`,
 		Args: cmdline.AtLeastOne("the folders or JSON reports of the shards"),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
-			ofTests, err := shards.Find(paths)
+			ofTests, err := shardmerge.Find(paths)
 			if err != nil {
 				return err
 			}

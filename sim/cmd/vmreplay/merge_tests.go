@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shardmerge"
 )
 
 // mergeTests gives the verdict of a plain vmreplay test from the files of its shards, which are at the paths.
@@ -35,7 +35,7 @@ func mergeTests(a *cli.App, c *cobra.Command, paths, files []string) error {
 	if err := a.PrepareReports(&reports); err != nil {
 		return err
 	}
-	merged, err := shards.Merge(files)
+	merged, err := shardmerge.Merge(files)
 	if err != nil {
 		return err
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
-	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/newcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -64,7 +64,7 @@ NAME may be a path. An existing file is never overwritten.`,
 			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
 			_, pack := autoproject.OfPack() // its checkout has no binding for the skeleton
 			if process == "" && (controller == "" || controller == run.TypeTree && (chosen || pack != nil)) {
-				if err := newStarter(a, o, path, kind); chosen || !errors.Is(err, command.ErrNoOperator) {
+				if err := newStarter(a, o, path, kind); chosen || !errors.Is(err, newcmd.ErrNoOperator) {
 					return err
 				}
 			} else if chosen {
@@ -86,12 +86,12 @@ NAME may be a path. An existing file is never overwritten.`,
 // newStarter writes a scenario for the operator around the working directory.
 func newStarter(a *cli.App, o *pipeline.Options, file, kind string) error {
 	if o.Dir = autoproject.Repository(); o.Dir == "" {
-		return command.ErrNoOperator
+		return newcmd.ErrNoOperator
 	}
 	a.CalmScreen("new", a.Out, o)
 	ctx, stop := a.UntilSignal()
 	defer stop()
-	path, err := command.WriteStarter(ctx, o, file, kind)
+	path, err := newcmd.WriteStarter(ctx, o, file, kind)
 	a.Pulse.Stop()
 	if ctx.Err() != nil {
 		return a.Interrupted("run the command again")
@@ -120,7 +120,7 @@ func newSkeleton(a *cli.App, path, name, controller, process string) error {
 	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)
 	}
-	text, err := command.ScenarioSkeleton(name, controller, process, variants)
+	text, err := newcmd.ScenarioSkeleton(name, controller, process, variants)
 	if err != nil {
 		return err
 	}

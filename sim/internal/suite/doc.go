@@ -5,7 +5,7 @@
 //
 // Choosing packages and running go test:
 //
-//   - launch sorts the packages, builds them, and runs go test or the user's command.
+//   - launch sorts the packages, deals them to shards, builds them, and runs go test or the user's command.
 //   - resultcache keeps the results of suites that have passed, for go test's cache.
 //   - inventory lists the test binaries of a module, and the build tags that they need.
 //
@@ -33,6 +33,6 @@
 // Judging and printing:
 //
 //   - judge gives the verdict of a plain run.
-//   - shards records each shard of a plain run, and merges those records.
+//   - shardmerge records each shard of a plain run, and merges those records.
 //   - summary prints the results, and console holds the streams.
 package suite

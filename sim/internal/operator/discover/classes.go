@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // storageClasses returns the StorageClasses that the samples and their related objects name, because the cluster
@@ -65,7 +65,7 @@ func newStorageClass(name string) (class objects.RepositoryObject) {
 }
 
 // findStorageClasses returns the repository's StorageClasses, including those in examples.
-func findStorageClasses(repo *repository.Contents) []objects.RepositoryObject {
+func findStorageClasses(repo *locations.Contents) []objects.RepositoryObject {
 	return objects.Filter(repo.Objects, func(o objects.RepositoryObject) bool {
 		return isStorageClass(o) && !lacksDriver(o) && objects.ValidateBuiltin(o) == nil
 	})

@@ -16,15 +16,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // findCRDs returns the CRDs of the operator's kinds, and messages for Operator.Missing. installed are the objects
 // of the installation.
-func findCRDs(repo *repository.Contents, installed []objects.RepositoryObject) (crds []objects.RepositoryObject, missing []string) {
+func findCRDs(repo *locations.Contents, installed []objects.RepositoryObject) (crds []objects.RepositoryObject, missing []string) {
 	valid, missing := validCRDs(repo, installed)
 	fromExamples, fromGoTypes := uninstalledCRDs(repo, valid)
 	if len(fromGoTypes) > 0 {
@@ -37,7 +37,7 @@ func findCRDs(repo *repository.Contents, installed []objects.RepositoryObject) (
 // validCRDs returns the CRDs of the installation, and those elsewhere in the repository that the
 // installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
 // rejected has a message for each CRD that the API server does not accept or does not serve.
-func validCRDs(repo *repository.Contents, installed []objects.RepositoryObject) (all []objects.RepositoryObject, rejected []string) {
+func validCRDs(repo *locations.Contents, installed []objects.RepositoryObject) (all []objects.RepositoryObject, rejected []string) {
 	problems := map[string]string{}
 	for _, o := range append(slices.Clone(installed), repo.Objects...) {
 		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
@@ -67,7 +67,7 @@ func validCRDs(repo *repository.Contents, installed []objects.RepositoryObject) 
 
 // exampleCRD returns the CRD that tests or examples have for an object's kind, as a slice of at
 // most one.
-func exampleCRD(repo *repository.Contents, o objects.RepositoryObject) []objects.RepositoryObject {
+func exampleCRD(repo *locations.Contents, o objects.RepositoryObject) []objects.RepositoryObject {
 	i := slices.IndexFunc(repo.Objects, func(d objects.RepositoryObject) bool {
 		return objects.DefinesKindOf(d, o) && !repo.LocateObject(d).IsProposal() && objects.IsValidCRD(d)
 	})
@@ -79,7 +79,7 @@ func exampleCRD(repo *repository.Contents, o objects.RepositoryObject) []objects
 
 // addKustomizeLabels gives CRDs that were read from files the labels that the kustomization of
 // their folder adds. Some operators read a kind's capabilities from those labels.
-func addKustomizeLabels(repo *repository.Contents, crds []objects.RepositoryObject) {
+func addKustomizeLabels(repo *locations.Contents, crds []objects.RepositoryObject) {
 	built := map[string][]objects.RepositoryObject{}
 	for i, d := range crds {
 		folder := path.Dir(filepath.ToSlash(d.From))
@@ -183,7 +183,7 @@ func (o *Operator) CRDOf(s *Sample) objects.RepositoryObject {
 // fromExamples are CRDs found in tests or examples. fromGoTypes are synthesized from the Go types.
 // If a group has no CRD at all, fromGoTypes covers all of its kinds, including those without a
 // sample.
-func uninstalledCRDs(repo *repository.Contents, crds []objects.RepositoryObject) (fromExamples, fromGoTypes []objects.RepositoryObject) {
+func uninstalledCRDs(repo *locations.Contents, crds []objects.RepositoryObject) (fromExamples, fromGoTypes []objects.RepositoryObject) {
 	sampled := map[apischema.GroupKind]bool{}
 	groups := map[string]bool{}
 	for _, o := range repo.Objects {

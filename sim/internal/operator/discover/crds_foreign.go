@@ -7,14 +7,14 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // separateForeignCRDs tells the operator's own kinds from those of other projects, whose CRDs a repository keeps for
 // its tests. Only own kinds get samples. served has the own CRDs too, and lacks the CRDs in examples that the
 // operator has no permission to use. installed are the objects of the installation.
-func separateForeignCRDs(repo *repository.Contents, crds, installed []objects.RepositoryObject) (own, served []objects.RepositoryObject) {
+func separateForeignCRDs(repo *locations.Contents, crds, installed []objects.RepositoryObject) (own, served []objects.RepositoryObject) {
 	rules := objects.RoleRules(slices.Concat(installed, slices.DeleteFunc(slices.Clone(repo.Objects), func(o objects.RepositoryObject) bool {
 		return !o.IsRBAC() || repo.LocateObject(o).IsExample()
 	})))

@@ -26,7 +26,7 @@
 //   - kustomize builds kustomizations.
 //   - olm installs bundles.
 //   - workloads derives the pod of a Deployment.
-//   - repository scans the files, and classifies their paths.
+//   - locations scans the files, and classifies their paths.
 //   - installations chooses among kustomizations, charts, manifests and bundles.
 //
 // # Program

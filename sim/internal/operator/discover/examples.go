@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // Examples returns the objects in the repository's samples, docs, tests and test data, the best
@@ -28,7 +28,7 @@ func (o *Operator) Examples() (all []objects.RepositoryObject) {
 		}
 		ranks[example.From] = at.Rank()
 		if at.Has("testdata") {
-			ranks[example.From] = repository.FileLocation("tests/").Rank()
+			ranks[example.From] = locations.FileLocation("tests/").Rank()
 		}
 		example.Object = maps.Clone(example.Object)
 		delete(example.Object, "status")

@@ -16,7 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
@@ -121,7 +121,7 @@ func TestSamplesFromTheInstalledChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again := &repository.Contents{Dir: dir, Charts: []string{"charts/ring"}}
+	again := &locations.Contents{Dir: dir, Charts: []string{"charts/ring"}}
 	if addChartSamples(again, o.CRDs, installed.Objects); len(again.Objects) != 1 || again.Objects[0].GetKind() != "Ring" {
 		t.Errorf("want only the Ring, got %v", again.Objects)
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/installations"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
@@ -15,7 +15,7 @@ func TestKustomizationPerProgram(t *testing.T) {
 		files["deploy/"+name+"/kustomization.yaml"] = "resources: [setup.yaml]\n"
 		files["deploy/"+name+"/setup.yaml"] = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: " + name + "}, spec: {template: {spec: {containers: [{name: " + name + ", image: " + name + "}]}}}}"
 	}
-	found, err := repository.Scan(testfiles.New(t, files))
+	found, err := locations.Scan(testfiles.New(t, files))
 	if err != nil {
 		t.Fatal(err)
 	}

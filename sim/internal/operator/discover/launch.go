@@ -11,8 +11,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
@@ -23,7 +23,7 @@ const maxScripts = 4
 // A launch finds the command line with which a container starts its Go program. The manifest may name only a start
 // script, or nothing, in which case the image's entry point applies.
 type launch struct {
-	repo    *repository.Contents
+	repo    *locations.Contents
 	program string // the folder of the main package
 	pod     *agent.Pod
 
@@ -49,7 +49,7 @@ func (l *launch) missing() []string {
 }
 
 // completePod gives a pod the files of its image, and the command line that its program finally gets.
-func completePod(repo *repository.Contents, p *agent.Pod, program string) *launch {
+func completePod(repo *locations.Contents, p *agent.Pod, program string) *launch {
 	repo.Build.AddImageFiles(p, program)
 	l := &launch{repo: repo, program: program, pod: p}
 	line, scripted := l.commandLine(), false

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -108,7 +108,7 @@ func (o *Operator) UnsetSwitches() (args []string) {
 }
 
 // sortByMentions puts the modes first that the most documents mention, because users are likely to run those.
-func sortByMentions(repo *repository.Contents, all []Mode) {
+func sortByMentions(repo *locations.Contents, all []Mode) {
 	if len(all) < 2 {
 		return
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -63,7 +63,7 @@ type Operator struct {
 	chart       *installedChart // nil unless the installation is a chart
 	plain       bool            // the installation consists of plain manifests
 	incomplete  []string        // reasons why the installation may lack RBAC roles or role bindings
-	repo        *repository.Contents
+	repo        *locations.Contents
 	manifests   []objects.RepositoryObject // the objects in the repository's files
 	ownObjects  []objects.RepositoryObject // the operator's own Pod and its owners, which InstallOwnObjects may install
 	settings    []objects.RepositoryObject // configuration objects, such as ConfigMaps, that InstallSettings may install

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
@@ -54,8 +54,8 @@ func (opts *Options) Resolve(folder string) string {
 // scan reads a folder. If the folder is a module without CRDs, charts or kustomizations, inside a
 // git repository whose root is not a module, those files are probably elsewhere in the repository.
 // scan then reads the whole repository and sets Main to the module's program.
-func (opts *Options) scan(ctx context.Context, folder string) (*repository.Contents, error) {
-	repo, err := repository.Scan(folder)
+func (opts *Options) scan(ctx context.Context, folder string) (*locations.Contents, error) {
+	repo, err := locations.Scan(folder)
 	if err != nil || len(repo.Code.Mains) == 0 || len(repo.Charts)+len(repo.Kustomizations) > 0 || slices.ContainsFunc(repo.Objects, func(o objects.RepositoryObject) bool { return o.GetKind() == objects.CRDKind }) {
 		return repo, err
 	}
@@ -67,7 +67,7 @@ func (opts *Options) scan(ctx context.Context, folder string) (*repository.Conte
 		return repo, err
 	}
 	opts.Main = filepath.Join(module, cmp.Or(opts.Main, rankPrograms(repo)[0].Dir))
-	return repository.Scan(root)
+	return locations.Scan(root)
 }
 
 // selectKinds returns the samples of the chosen kinds, or all samples if no kind is chosen. In a repository without any

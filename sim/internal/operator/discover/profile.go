@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
@@ -109,7 +109,7 @@ func profileTables(o *Operator) string {
 
 // useProfileSamples replaces the repository's objects of some kinds with the profile's samples. It returns the kinds to
 // test: the chosen ones, or else those of the samples.
-func useProfileSamples(repo *repository.Contents, p *operator.Profile, chosen []string) (kinds []string) {
+func useProfileSamples(repo *locations.Contents, p *operator.Profile, chosen []string) (kinds []string) {
 	if p == nil {
 		return chosen
 	}

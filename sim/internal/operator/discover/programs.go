@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -31,7 +31,7 @@ type Program struct {
 var toolWords = []string{"hack", "test", "e2e", "example", "docs", "tools", "gen", "kubectl", "cli", "plugin"}
 
 // rankPrograms returns the main packages, the most likely operator first.
-func rankPrograms(repo *repository.Contents) (all []Program) {
+func rankPrograms(repo *locations.Contents) (all []Program) {
 	module := repo.Code.Module()
 	for folder, imports := range repo.Code.Mains {
 		p := Program{Dir: folder}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
@@ -24,7 +24,7 @@ func TestRankPrograms(t *testing.T) {
 		{map[string][]string{"cmd/brake": {"", "lib.example/leaderelection", "lib.example/controller"}, "cmd/controller": {"", "gears.example/reconciler/gear"}}, "charts", "cmd/controller"},
 		{map[string][]string{"cmd/gear-brake": {"", "lib.example/leaderelection"}, "cmd/gear-controller": {"", "lib.example/leaderelection"}}, "charts", "cmd/gear-controller"},
 	} {
-		if got := rankPrograms(&repository.Contents{Code: gocode.ImportGraph{Mains: c.mains}, Charts: []string{c.chart}})[0].Dir; got != c.want {
+		if got := rankPrograms(&locations.Contents{Code: gocode.ImportGraph{Mains: c.mains}, Charts: []string{c.chart}})[0].Dir; got != c.want {
 			t.Errorf("of %v with a chart in %s: want %s, got %s", c.mains, c.chart, c.want, got)
 		}
 	}
@@ -40,7 +40,7 @@ func TestManagerInImportedPackage(t *testing.T) {
 		"cmd/ring/Makefile":   "\tgo build ./cmd/ring\n\tgo build main.go\n",
 		"internal/one/one.go": "package one\n\nvar mgr, err = ctrl.NewManager(config, options)\n",
 	})
-	found, err := repository.Scan(dir)
+	found, err := locations.Scan(dir)
 	if err != nil || rankPrograms(found)[0].Dir != "." {
 		t.Errorf("want the program in the root, got %v and %+v", err, rankPrograms(found))
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // RBAC describes how generated scenarios enforce the roles of the installation.
@@ -109,7 +109,7 @@ func (ic *installedChart) roleSwitches(installed []objects.RepositoryObject) (al
 
 // uninstalledBindings describes a binding of the ServiceAccount that an installation of plain
 // manifests lacks. Users may be told to apply its file too.
-func uninstalledBindings(repo *repository.Contents, manifests, installed []objects.RepositoryObject, account string) []string {
+func uninstalledBindings(repo *locations.Contents, manifests, installed []objects.RepositoryObject, account string) []string {
 	for _, object := range manifests {
 		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // subjects is nil unless the object is a RoleBinding or ClusterRoleBinding
 		names := slices.ContainsFunc(subjects, func(subject any) bool {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
@@ -23,7 +23,7 @@ func TestLinkedManifests(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if found, err := repository.Scan(dir); err != nil || len(found.Objects) != 1 || found.Objects[0].From != "linked.yaml" {
+	if found, err := locations.Scan(dir); err != nil || len(found.Objects) != 1 || found.Objects[0].From != "linked.yaml" {
 		t.Errorf("want the ConfigMap, got %v, %v", found, err)
 	}
 }

@@ -10,14 +10,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 )
 
 // chooseSamples returns the best valid sample of each of the own kinds among crds. If the repository has none it synthesizes
 // one; those come last. withoutSample are the kinds for which that fails too.
-func chooseSamples(repo *repository.Contents, own, crds []objects.RepositoryObject) (all []Sample, withoutSample []string) {
+func chooseSamples(repo *locations.Contents, own, crds []objects.RepositoryObject) (all []Sample, withoutSample []string) {
 	foreign := foreignObjects(repo, crds)
 	for _, kind := range own {
 		var s Sample
@@ -57,7 +57,7 @@ const maxSamplesPerKind = 4
 // sampleCandidates returns the valid samples of a kind, the best first. The file of a sample may also hold the sample's
 // owner, of a kind from another project, which the operator may require. Such samples come first, and among them
 // the ones with the fewest objects of other projects. Then location, specificity and size decide.
-func sampleCandidates(repo *repository.Contents, kind objects.RepositoryObject, foreign map[string][]objects.RepositoryObject) (best []objects.RepositoryObject) {
+func sampleCandidates(repo *locations.Contents, kind objects.RepositoryObject, foreign map[string][]objects.RepositoryObject) (best []objects.RepositoryObject) {
 	foreignCount := func(o objects.RepositoryObject) int {
 		if all := foreign[o.From]; slices.ContainsFunc(all, func(f objects.RepositoryObject) bool {
 			return repo.RBACGroups[f.GroupVersionKind().Group] && hasReference(f.Object["spec"], o.GetKind(), o.GetName())
@@ -78,7 +78,7 @@ func sampleCandidates(repo *repository.Contents, kind objects.RepositoryObject, 
 		}
 	}
 	slices.SortFunc(found, func(a, b objects.RepositoryObject) int {
-		return cmp.Or(cmp.Compare(foreignCount(a), foreignCount(b)), cmp.Compare(repo.LocateObject(a).Rank(), repo.LocateObject(b).Rank()), cmp.Compare(repository.Specificity(a), repository.Specificity(b)), cmp.Compare(objects.Size(a), objects.Size(b)), strings.Compare(a.From, b.From))
+		return cmp.Or(cmp.Compare(foreignCount(a), foreignCount(b)), cmp.Compare(repo.LocateObject(a).Rank(), repo.LocateObject(b).Rank()), cmp.Compare(locations.Specificity(a), locations.Specificity(b)), cmp.Compare(objects.Size(a), objects.Size(b)), strings.Compare(a.From, b.From))
 	})
 	for _, o := range found {
 		same := func(other objects.RepositoryObject) bool {
@@ -96,7 +96,7 @@ func sampleCandidates(repo *repository.Contents, kind objects.RepositoryObject, 
 // sample names, such as a Secret or the steps of a workflow. It skips objects that the API server
 // does not serve or would reject. It also skips other objects of the sample's kind, unless the
 // sample names them: the effects of two samples could not be told apart. The objects have no status.
-func relatedObjects(repo *repository.Contents, sample objects.RepositoryObject, crds []objects.RepositoryObject) (all []objects.RepositoryObject) {
+func relatedObjects(repo *locations.Contents, sample objects.RepositoryObject, crds []objects.RepositoryObject) (all []objects.RepositoryObject) {
 	text, _ := sample.MarshalJSON() // cannot fail: the object was decoded from JSON
 	add := func(o objects.RepositoryObject) {
 		same := objects.GroupKind(o) == objects.GroupKind(sample)

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // commonKeyDomains are prefixes of label and annotation keys that are not addressed to an operator.
@@ -17,7 +17,7 @@ var commonKeyDomains = []string{"app.kubernetes.io", "kubernetes.io", "kubectl.k
 
 // builtinSamples returns the samples of an operator that has no CRDs: example objects of built-in
 // kinds with a label or annotation whose domain appears in its code. crds describes their kinds.
-func builtinSamples(repo *repository.Contents) (all []Sample, crds []objects.RepositoryObject) {
+func builtinSamples(repo *locations.Contents) (all []Sample, crds []objects.RepositoryObject) {
 	keys := map[string]bool{}
 	var found []objects.RepositoryObject
 	for _, o := range repo.Objects {
@@ -33,7 +33,7 @@ func builtinSamples(repo *repository.Contents) (all []Sample, crds []objects.Rep
 	}
 	findKeysInSource(repo, keys)
 	slices.SortStableFunc(found, func(a, b objects.RepositoryObject) int {
-		return cmp.Or(cmp.Compare(repo.LocateObject(a).Rank(), repo.LocateObject(b).Rank()), cmp.Compare(repository.Specificity(a), repository.Specificity(b)))
+		return cmp.Or(cmp.Compare(repo.LocateObject(a).Rank(), repo.LocateObject(b).Rank()), cmp.Compare(locations.Specificity(a), locations.Specificity(b)))
 	})
 	for _, o := range found {
 		addressed := slices.ContainsFunc(operatorKeys(o), func(key string) bool { return keys[key] })
@@ -66,7 +66,7 @@ func operatorKeys(o objects.RepositoryObject) (keys []string) {
 
 // findKeysInSource sets each key to true whose domain starts a string literal in the repository's
 // Go code.
-func findKeysInSource(repo *repository.Contents, keys map[string]bool) {
+func findKeysInSource(repo *locations.Contents, keys map[string]bool) {
 	for _, file := range repo.GoFiles {
 		if repo.Locate(file).IsExample() {
 			continue

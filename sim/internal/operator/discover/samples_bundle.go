@@ -3,13 +3,13 @@ package discover
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/olm"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // addBundleSamples adds the alm-examples of the bundles to repo.objects, for the kinds that have no other valid sample.
-func addBundleSamples(repo *repository.Contents, crds []objects.RepositoryObject) {
+func addBundleSamples(repo *locations.Contents, crds []objects.RepositoryObject) {
 	for _, v := range olm.Bundles(repo.Objects) {
 		for _, example := range v.Examples() {
 			if slices.ContainsFunc(crds, func(kind objects.RepositoryObject) bool {
@@ -22,6 +22,6 @@ func addBundleSamples(repo *repository.Contents, crds []objects.RepositoryObject
 }
 
 // hasSample reports whether the repository has a valid object of the kind that a CRD defines.
-func hasSample(repo *repository.Contents, kind objects.RepositoryObject) bool {
+func hasSample(repo *locations.Contents, kind objects.RepositoryObject) bool {
 	return len(sampleCandidates(repo, kind, nil)) > 0
 }

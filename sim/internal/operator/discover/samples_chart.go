@@ -8,15 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // addChartSamples renders the Helm charts that create a kind for which no file has a sample, and
 // adds the rendered objects to repo.objects. Some custom resources are only ever created by a
 // chart. Other rendered objects are skipped if the installation has them already.
-func addChartSamples(repo *repository.Contents, crds, installed []objects.RepositoryObject) {
+func addChartSamples(repo *locations.Contents, crds, installed []objects.RepositoryObject) {
 	withoutSample := slices.DeleteFunc(slices.Clone(crds), func(kind objects.RepositoryObject) bool {
 		return slices.ContainsFunc(repo.Objects, func(o objects.RepositoryObject) bool { return objects.DefinesKindOf(kind, o) })
 	})
@@ -36,7 +36,7 @@ func addChartSamples(repo *repository.Contents, crds, installed []objects.Reposi
 }
 
 // chartCreates reports whether a template of a chart has an object of the CRD's kind.
-func chartCreates(repo *repository.Contents, folder string, kind objects.RepositoryObject) bool {
+func chartCreates(repo *locations.Contents, folder string, kind objects.RepositoryObject) bool {
 	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
 	found := false
 	_ = repofile.Walk(filepath.Join(repo.Dir, folder, "templates"), func(file string) error { // a chart may have no templates

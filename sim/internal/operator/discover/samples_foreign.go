@@ -10,12 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // foreignObjects returns the objects whose kinds belong to other projects, by file.
-func foreignObjects(repo *repository.Contents, crds []objects.RepositoryObject) map[string][]objects.RepositoryObject {
+func foreignObjects(repo *locations.Contents, crds []objects.RepositoryObject) map[string][]objects.RepositoryObject {
 	all := map[string][]objects.RepositoryObject{}
 	for _, o := range repo.Objects {
 		if !objects.IsServed(crds, o) {

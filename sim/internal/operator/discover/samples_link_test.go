@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // A synthesized sample refers to the samples of other kinds and has them as related objects.
@@ -26,7 +26,7 @@ func TestLinkSamples(t *testing.T) {
 			kind, strings.ToLower(kind), fields, map[string]string{"Mill": "[]", "Press": "[]", "Gear": "[millName, of]", "Wheel": "[gearRef, size]"}[kind]))...)
 	}
 	slices.SortFunc(kinds, func(a, b objects.RepositoryObject) int { return strings.Compare(b.GetName(), a.GetName()) }) // the Wheel comes first
-	tree := &repository.Contents{Objects: append(
+	tree := &locations.Contents{Objects: append(
 		objects.Parse("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
 		objects.Parse("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
 	samples, _ := chooseSamples(tree, kinds, kinds)

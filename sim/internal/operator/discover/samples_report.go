@@ -5,14 +5,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // unusableSamples explains why files in a samples folder were not used, for the kinds that have no
 // other sample. Otherwise their author could not tell why a sample was synthesized. If some kinds
 // are chosen, it leaves out the samples of others.
-func unusableSamples(repo *repository.Contents, crds []objects.RepositoryObject, samples []Sample, chosen []string) (all []string) {
+func unusableSamples(repo *locations.Contents, crds []objects.RepositoryObject, samples []Sample, chosen []string) (all []string) {
 	for _, kind := range crds {
 		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && objects.DefinesKindOf(kind, s.RepositoryObject) }) {
 			continue

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // SampleOfRuntimeKind returns a sample of a kind whose CRD the operator creates at run time, because most of such
@@ -69,7 +69,7 @@ func pathTo(content any, text string) []string {
 
 // isExampleOf reports whether x is a usable sample of the kind that definer defines, in the same
 // folder.
-func isExampleOf(repo *repository.Contents, crds []objects.RepositoryObject, kind string, definer, x objects.RepositoryObject) bool {
+func isExampleOf(repo *locations.Contents, crds []objects.RepositoryObject, kind string, definer, x objects.RepositoryObject) bool {
 	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
 		x.Object["status"] == nil && !repo.LocateObject(x).IsInvalid() && !repo.LocateObject(x).Has("assert", "asserts", "assertion", "assertions") && !objects.IsServed(crds, x)
 }

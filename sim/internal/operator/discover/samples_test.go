@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // A proposal may never have been implemented, so any other file is a better source of samples.
 func TestProposalsRankLast(t *testing.T) {
 	o := func(from string) objects.RepositoryObject { return objects.RepositoryObject{From: from} }
 	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
-		if proposal := "docs/proposals/gear.md:8"; new(repository.Contents).LocateObject(o(better)).Rank() >= new(repository.Contents).LocateObject(o(proposal)).Rank() {
+		if proposal := "docs/proposals/gear.md:8"; new(locations.Contents).LocateObject(o(better)).Rank() >= new(locations.Contents).LocateObject(o(proposal)).Rank() {
 			t.Errorf("want %s before %s", better, proposal)
 		}
 	}
@@ -23,7 +23,7 @@ func TestProposalsRankLast(t *testing.T) {
 // A Secret that a sample names is found in another file of the same folder.
 func TestRelatedObjectsInTheFolder(t *testing.T) {
 	secret := "{apiVersion: v1, kind: Secret, metadata: {name: oil}, stringData: {from: FILE}}"
-	found := &repository.Contents{Objects: slices.Concat(
+	found := &locations.Contents{Objects: slices.Concat(
 		objects.Parse("samples/secrets.yaml", []byte(strings.ReplaceAll(secret, "FILE", "beside"))),
 		objects.Parse("samples/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {oilSecret: oil}}")),
 		objects.Parse("samples/other.yaml", []byte("{apiVersion: v1, kind: Secret, metadata: {name: water}}")),
@@ -37,7 +37,7 @@ func TestRelatedObjectsInTheFolder(t *testing.T) {
 // All objects of the operator's other kinds that a sample's spec names are found in its folder.
 func TestRelatedCustomResources(t *testing.T) {
 	kinds := []objects.RepositoryObject{objects.Parse("", []byte(crdYAML("Flow", "gears.example")))[0], objects.Parse("", []byte(crdYAML("Step", "gears.example")))[0]}
-	found := &repository.Contents{Objects: slices.Concat(
+	found := &locations.Contents{Objects: slices.Concat(
 		objects.Parse("samples/flow.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: all, labels: {of: c}}, spec: {steps: [a, b, other]}}")),
 		objects.Parse("samples/flows.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: other}}")),
 		objects.Parse("samples/steps.yaml", []byte("{apiVersion: gears.example/v1, kind: Step, metadata: {name: a}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: b}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: c}}")))}

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // settingKinds are the kinds of configuration objects that a program typically reads by name at
@@ -15,7 +15,7 @@ var settingKinds = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
 
 // findSettings returns the repository's objects of the settingKinds, from all folders except examples. Those
 // of the preferred folder come first.
-func findSettings(repo *repository.Contents, preferred string) []objects.RepositoryObject {
+func findSettings(repo *locations.Contents, preferred string) []objects.RepositoryObject {
 	var first, others []objects.RepositoryObject
 	for _, o := range repo.Objects {
 		switch {

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubenode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 )
 
@@ -18,7 +18,7 @@ const firstSuppliedNode = 200
 type prototypes struct {
 	crds      []objects.RepositoryObject
 	manifests []objects.RepositoryObject // the objects in the repository's files
-	repo      *repository.Contents
+	repo      *locations.Contents
 }
 
 // prototype returns a new object of a kind. It prefers the repository's object of that name, then the repository's

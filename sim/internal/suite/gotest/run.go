@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shardmerge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
@@ -27,7 +27,7 @@ type Options struct {
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
 	// ShardFile and the values of --divide and --undivided matter only to a shard.
-	ShardFile                 shards.Options
+	ShardFile                 shardmerge.Options
 	DivideFlag, UndividedFlag []string
 }
 
@@ -78,7 +78,7 @@ func Run(ctx context.Context, o Options) (record *verdict.Record, reported []pag
 		reported = text.TracedCommand(false).Runs(ctx, o.Runner, o.Files.NeedsRecords())
 	}
 	if isShard {
-		finished := shards.FinishedShard{Records: records, Facts: command.Facts(), Verdict: record, Replayed: replayed, Headline: text.Headline(), Runs: reported}
+		finished := shardmerge.FinishedShard{Records: records, Facts: command.Facts(), Verdict: record, Replayed: replayed, Headline: text.Headline(), Runs: reported}
 		err = errors.Join(err, o.finishShard(ctx, recorder, finished, err))
 	}
 	return record, reported, err

@@ -9,17 +9,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shardmerge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // beginShard returns nil for a whole run.
-func (o *Options) beginShard(ctx context.Context) (*shards.ShardRecorder, error) {
+func (o *Options) beginShard(ctx context.Context) (*shardmerge.ShardRecorder, error) {
 	if !o.Shard.IsShard() {
 		return nil, nil
 	}
-	return shards.Begin(ctx, o.ShardFile, o.Shard, o.Command, o.Strict)
+	return shardmerge.Begin(ctx, o.ShardFile, o.Shard, o.Command, o.Strict)
 }
 
 // shardName returns "" for a whole run.
@@ -62,7 +62,7 @@ func replayedFolders(s *session.TestSession, left packages.Omissions) []string {
 }
 
 // finishShard completes the shard's file. replayError is the error with which the command is going to end, or nil.
-func (o *Options) finishShard(ctx context.Context, recorder *shards.ShardRecorder, finished shards.FinishedShard, replayError error) error {
+func (o *Options) finishShard(ctx context.Context, recorder *shardmerge.ShardRecorder, finished shardmerge.FinishedShard, replayError error) error {
 	stored := verdict.NewRecord()
 	stored.Add(finished.Verdict)
 	item := verdict.Item{Kind: verdict.Requirement, Name: "the shard runs to its end"}

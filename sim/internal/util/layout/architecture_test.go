@@ -73,7 +73,7 @@ func isWithin(dir string, folders ...string) bool {
 // packUsers lists the folders that may import the list of packs. Any other code takes a *run.Simulator.
 var packUsers = []string{
 	"packs", "cmd", "internal/search/triage", "internal/search/scenariofiles",
-	"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/shards",
+	"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/shardmerge",
 	"internal/suite/summary", "internal/suite/host", "internal/suite/launch",
 	"internal/history/setup", "internal/history/workspace", "internal/history/campaign", "internal/history/pipeline", "internal/diff",
 }

@@ -13,7 +13,7 @@ var suiteStages = []string{
 	"execute", "explain", // one run
 	"races/runquery", "races/symptom", "races/planning", "races/analysis", "races/kinds", // what the stages of a search share
 	"racefile", "plainrun", // saved runs
-	"launch", "host", "judge", "shards", // a plain run, which needs no search
+	"launch", "host", "judge", "shardmerge", // a plain run, which needs no search
 	"races/shrink", "races/classify", "races/cause", "races/search", "races/replay", "races/realrun", // the search
 	"findings", "summary", // its results
 	"gotest", "flake", // the commands

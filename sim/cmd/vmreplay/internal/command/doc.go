@@ -12,5 +12,6 @@
 //   - debug replays a scenario, or the finding of a suite, under Delve.
 //   - diff compares two revisions of an operator.
 //   - fake writes the first version of a file of fakes.
+//   - initcmd and newcmd write the files of init and of new scenario.
 //   - saved says what an ID, a trace or a file names, for every command that takes one.
 package command

@@ -23,7 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shardmerge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
@@ -144,7 +144,7 @@ func (o *opener) open(format, path string, text []byte) (err error) {
 	case "report":
 		_, err = finding.ReadReports(text)
 	case "shard of tests":
-		_, err = shards.Merge(siblingsOf(path))
+		_, err = shardmerge.Merge(siblingsOf(path))
 	case "shard of try":
 		err = openShardsOfTry(siblingsOf(path))
 	case "fakes":

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shardmerge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -53,7 +53,7 @@ func (s *suiteFlags) prepareShard(f *pflag.FlagSet, o *gotest.Options) (err erro
 	o.DivideFlag = s.divide
 	o.UndividedFlag = s.undivided
 	version := fmt.Sprintf("%s %s/%s", cli.Versions()[0], runtime.GOOS, runtime.GOARCH)
-	o.ShardFile = shards.Options{Out: s.out, Version: version, Flags: s.commonFlags(f)}
+	o.ShardFile = shardmerge.Options{Out: s.out, Version: version, Flags: s.commonFlags(f)}
 	return nil
 }
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -31,7 +31,7 @@ type Installation struct {
 
 // An installationSearch finds the kustomizations, charts and manifests of a repository that install one program.
 type installationSearch struct {
-	repo    *repository.Contents
+	repo    *locations.Contents
 	program *workloads.ProgramNames
 	values  map[string]any // see InstallationChoice.Values
 }
@@ -70,13 +70,13 @@ type InstallationChoice struct {
 
 // All returns every kustomization, manifest, chart and OLM bundle outside the examples that has a workload.
 // Charts get the given values.
-func All(repo *repository.Contents, program string, values map[string]any) []*Installation {
+func All(repo *locations.Contents, program string, values map[string]any) []*Installation {
 	return installationSearch{repo: repo, program: workloads.NamesOf(repo.Dir, program), values: values}.installations()
 }
 
 // Choose returns the installation of the program in a folder that the user has chosen, or else the most
 // likely one, or nil. missing has messages about what was not found.
-func Choose(repo *repository.Contents, program string, choice InstallationChoice) (chosen *Installation, missing []string, err error) {
+func Choose(repo *locations.Contents, program string, choice InstallationChoice) (chosen *Installation, missing []string, err error) {
 	search := installationSearch{repo: repo, program: workloads.NamesOf(repo.Dir, program), values: choice.Values}
 	search.program.Deployment = choice.Deployment
 	switch {
@@ -110,7 +110,7 @@ var ErrNoChart = errors.New("the installation is not a Helm chart")
 // DropSamples removes the custom resources that an installation contains only as examples. A kustomization for an
 // operator catalog, for example, includes the folder of samples. Such objects would be reconciled in every run.
 // Kustomize may have added a prefix to their names. What a chart creates with its default values is meant to exist.
-func DropSamples(repo *repository.Contents, i *Installation) {
+func DropSamples(repo *locations.Contents, i *Installation) {
 	if i.Chart != "" {
 		return
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // An instruction is an argument of a command with which the README tells users to install something. In
@@ -26,7 +26,7 @@ type instruction struct {
 var installLink = regexp.MustCompile(`(?i)\]\(([^():#\s]*install[^():#\s]*\.md)[)#]`)
 
 // A manual reads the commands that the README of a repository gives to its users.
-type manual struct{ repo *repository.Contents }
+type manual struct{ repo *locations.Contents }
 
 // instructions returns the arguments of the installing commands in the README, and in the pages on installation that
 // the README links to. Commands that the pages spell out come before those that a Makefile target runs, because

@@ -10,9 +10,9 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -66,7 +66,7 @@ func (s installationSearch) namesakes(i *Installation) (all []*Installation) {
 }
 
 // isProjectName reports whether a name has all words of the project's name, apart from words such as "operator".
-func isProjectName(repo *repository.Contents, name string) bool {
+func isProjectName(repo *locations.Contents, name string) bool {
 	return slices.ContainsFunc(repo.ProjectNames, func(project string) bool {
 		own := slices.DeleteFunc(repofile.Words(project), workloads.IsOperatorWord)
 		return len(own) > 0 && !slices.ContainsFunc(own, func(word string) bool { return !slices.Contains(repofile.Words(name), word) })
@@ -75,7 +75,7 @@ func isProjectName(repo *repository.Contents, name string) bool {
 
 // hasRolesForCRDs reports whether the ServiceAccount of an installation's workload is bound to a role that names the
 // API group of one of the repository's CRDs. The role may be in a file that is applied separately.
-func hasRolesForCRDs(repo *repository.Contents, i *Installation) bool {
+func hasRolesForCRDs(repo *locations.Contents, i *Installation) bool {
 	known := slices.Concat(i.Objects, repo.Objects)
 	crds := objects.Filter(known, func(o objects.RepositoryObject) bool { return o.GetKind() == objects.CRDKind })
 	account := cmp.Or(i.Workload.Deployment.Spec.Template.Spec.ServiceAccountName, "default")

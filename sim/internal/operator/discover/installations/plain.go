@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/locations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -42,7 +42,7 @@ func (s installationSearch) plainInstallations() (own, fallbacks []*Installation
 // withFolder adds the built-in objects of the folder's other manifests, such as settings and other
 // programs. It skips custom resources, which are samples, and files that run the same program,
 // which are alternatives.
-func withFolder(repo *repository.Contents, own *workloads.Workload, folder, all []objects.RepositoryObject) []objects.RepositoryObject {
+func withFolder(repo *locations.Contents, own *workloads.Workload, folder, all []objects.RepositoryObject) []objects.RepositoryObject {
 	if slices.Contains(repo.Kustomizations, filepath.Dir(own.Object.From)) {
 		return all // add nothing, because some of the folder's other files are patches
 	}

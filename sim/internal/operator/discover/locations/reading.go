@@ -1,4 +1,4 @@
-package repository
+package locations
 
 import (
 	"io/fs"

@@ -1,4 +1,4 @@
-package shards
+package shardmerge
 
 import (
 	"cmp"

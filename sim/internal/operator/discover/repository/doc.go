@@ -1,3 +1,0 @@
-// Package repository scans the files of a repository once, and tells from a file's path whether it holds an installation,
-// a sample or a test.
-package repository
