@@ -162,7 +162,7 @@ func TestWorkflowRespectsTheUsersFiles(t *testing.T) {
 // The step that allows user namespaces depends on the runner's system, so only the one that vmreplay's own CI uses is known
 // to work.
 func TestWorkflowRunsOnTheTestedRunner(t *testing.T) {
-	own, err := os.ReadFile("../../../../../.github/workflows/ci.yaml")
+	own, err := os.ReadFile("../../../../../../.github/workflows/ci.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
