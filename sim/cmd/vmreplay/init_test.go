@@ -45,7 +45,7 @@ func TestInit(t *testing.T) {
 		expect(t, []string{"init"}, exitOK)
 	})
 	expect(t, []string{"init", "..", "--", "-hooks=false"}, exitOK)
-	keep := []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "."}
+	keep := []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "../vmreplay"}
 	expect(t, append(keep, "--scenario", "widget-created"), exitOK)
 	t.Run("try keeps all scenarios", func(t *testing.T) {
 		if !night.Enabled() {
