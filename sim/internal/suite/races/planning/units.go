@@ -11,7 +11,7 @@ import (
 // A TestUnit holds tests that a round runs together or not at all: a Go test with its subtests, an Ordered container, or all
 // parallel tests.
 type TestUnit struct {
-	// Tests includes the Go tests around them.
+	// Tests includes the Go tests around them, and any subtest that starts only after a fault.
 	Tests []string
 	// Points is a measure of their cost.
 	Points int
@@ -50,6 +50,9 @@ func UnitsOf(r *suite.SuiteResult, pointsOf func(*suite.TestRun) int) map[string
 		}
 		u := byKey[key]
 		u.Tests = append(u.Tests, t.Name)
+		if len(t.Parents) == 0 && t.Kind != wire.Spec && !t.HasSpecs {
+			u.Tests = append(u.Tests, t.Name+wire.WithSubtests)
+		}
 		u.Points += pointsOf(t)
 		byName[t.Name] = u
 	}

@@ -113,3 +113,13 @@ func TestSeveralTestsBeginWithRequests(t *testing.T) {
 	s := searchAfter(readingAndWritingTest("TestA"), readingAndWritingTest("TestB"))
 	racestest.ExpectEqual(t, "kinds", slices.Compact(kindsOfRounds(s, requestRounds)), []races.KindName{races.OfRequests})
 }
+
+func TestASubtestThatOnlyAFaultStartsRunsAndCounts(t *testing.T) {
+	s := searchAfter(racestest.SurveyedTest("TestA", racestest.LockPlace("own", true)), racestest.SurveyedTest("TestSerial"))
+	racestest.ExpectEqual(t, "tests of a round", s.rounds.next().Plan.Tests, []string{"TestA", "TestA" + wire.WithSubtests})
+	for parent, want := range map[string]bool{"TestA": true, "TestSerial": false} {
+		late := racestest.SurveyedTest(parent + "/late")
+		late.Parents = []string{parent}
+		racestest.ExpectEqual(t, "a failure of "+late.Name+" counts", s.dependsOnParent(late), want)
+	}
+}

@@ -80,6 +80,8 @@ type suiteSearch struct {
 	cost int
 	// isUnvaried holds races.SuiteReport.Unvaried, and the parents of subtests that have nothing to vary themselves.
 	isUnvaried map[string]bool
+	// isInReference holds the names of all tests of the run without faults.
+	isInReference map[string]bool
 	// missing holds the capabilities that the search runs without.
 	missing capability.MissingSet
 	backlog
@@ -226,7 +228,9 @@ func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
 	tests := runquery.TreeOf(r)
 	hasSubtests := map[string]bool{}
+	s.isInReference = map[string]bool{}
 	for _, test := range r.Tests {
+		s.isInReference[test.Name] = true
 		for _, parent := range test.Parents {
 			hasSubtests[parent] = true
 		}
@@ -319,7 +323,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	var failedSetUps []*suite.TestRun
 	hasSuspect := false
 	for _, test := range r.Tests {
-		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
+		failsUnvaried := test.Failure != nil && s.dependsOnParent(test)
 		if !s.rounds.IsSearched(test.Name) && !failsUnvaried {
 			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
 			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f races.Failed) bool { return f.Test == test.Test }) {
@@ -354,6 +358,13 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 			s.examine(t, rest, r)
 		}
 	}
+}
+
+// dependsOnParent reports whether a test has no faults of its own, but may fail after those of the tests around it. That
+// includes a subtest that the run without faults has not started, such as one whose name holds a raced value.
+func (s *suiteSearch) dependsOnParent(test *suite.TestRun) bool {
+	isNew := test.Kind != wire.Spec && test.Kind != wire.SuiteNode && !s.isInReference[test.Name]
+	return s.isUnvaried[test.Name] || isNew && slices.ContainsFunc(test.Parents, s.rounds.IsSearched)
 }
 
 func (s *suiteSearch) countTrials(kind races.KindName, tried int) {
