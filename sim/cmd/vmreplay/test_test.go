@@ -26,9 +26,9 @@ func TestSuiteFlagsAreChecked(t *testing.T) {
 		"--replay x --for 1s": "leave out one", "--replay 00000000": "neither in this module nor in the cache", "--fail-on drift": "controller or any",
 		"--for 1s --format csv": "csv", "--baseline missing.yaml": "no such file", "--for 1s --jobs 0": "--jobs",
 		"--shard 1/2": "expected --out", "--shard 3/2 --out x": "expected i/n", "--out x": "--out: expected --shard", "--budget 2 --shard 1/2 --out x": "without a search",
-		"--shard 1/2 --out x -c": "runs none", "--shard 1/2 --out x --undivided ./typo": "--undivided: expected a folder", "--shard 1/2 --out test.go": "--out: ",
+		"--shard 1/2 --out x -c": "runs none", "--shard 1/2 --out x --undivided ./typo": "--undivided: expected a folder", "--shard 1/2 --out main.go": "--out: ",
 		"--divide .": "--divide: expected --shard", "--shard 1/2 --out x --divide ./typo": "--divide: expected a folder",
-		"--replay test.go": "found a path that holds none",
+		"--replay main.go": "found a path that holds none",
 	} {
 		if code, _, err := call(t, strings.Fields("test "+args)...); code != 2 || !strings.Contains(err, want) {
 			t.Errorf("%s: exit code %d and %q, want 2 and %q", args, code, err, want)

@@ -25,6 +25,9 @@ func TestTrySavesOnlyItsFindings(t *testing.T) {
 	r.commitAll()
 	expect(t, strings.Fields("diff HEAD"), exitFailed, "passes on neither revision")
 	const trees = "vmreplay/found/_operator/trees.yaml"
+	if err := os.Mkdir("other", 0o700); err != nil {
+		t.Fatal(err)
+	}
 	r.replace(trees, "./cmd", "./other")
 	r.try("--budget 1", exitOK)
 	r.replace(trees, "./other", "./cmd")
