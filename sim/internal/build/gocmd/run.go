@@ -39,7 +39,8 @@ func (t *GoTool) Command(args ...string) *exec.Cmd { return t.goCommand(t.contex
 // 400, which saves a fifth of the compile time.
 func (t *GoTool) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 	program := "go"
-	var overrides []string
+	// To stamp a program, the go command runs git status, which otherwise rewrites the index of the user's repository.
+	overrides := []string{"GIT_OPTIONAL_LOCKS=0"}
 	if t.goroot != "" {
 		program = filepath.Join(t.goroot, "bin", "go")
 		overrides = append(overrides, "GOROOT="+t.goroot, "GOTOOLCHAIN=local")

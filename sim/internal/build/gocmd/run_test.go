@@ -1,8 +1,12 @@
 package gocmd
 
 import (
+	"bytes"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
@@ -21,6 +25,27 @@ func TestJSONv2Experiment(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{"go.mod": listedMod, "json.go": "package tiny\n\nimport _ \"encoding/json/jsontext\"\n"})
 	if _, err := open(t, Options{Dir: dir}).Run("list", "-deps", "."); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// git status refreshes the entry of a file whose time has changed.
+func TestAStampLeavesTheIndexOfGitAlone(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"go.mod": listedMod, "main.go": "package main\n"})
+	for _, args := range [][]string{{"init"}, {"add", "."}} {
+		if out, err := exec.Command("git", append([]string{"-C", dir}, args...)...).CombinedOutput(); err != nil {
+			t.Fatalf("git %v: %v\n%s", args, err, out)
+		}
+	}
+	if err := os.Chtimes(filepath.Join(dir, "main.go"), time.Time{}, time.Unix(1e9, 0)); err != nil {
+		t.Fatal(err)
+	}
+	index := filepath.Join(dir, ".git/index")
+	before, _ := os.ReadFile(index)
+	if _, err := open(t, Options{Dir: dir}).Run("list", "-buildvcs=true", "-json", "."); err != nil {
+		t.Fatal(err)
+	}
+	if after, _ := os.ReadFile(index); len(before) == 0 || !bytes.Equal(before, after) {
+		t.Error("expected the same index after the go command, found another")
 	}
 }
 
