@@ -43,7 +43,7 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   echo 'echo v18.19.0' >>path/node
   programs
   assert_exit 1
-  assert_stderr --partial 'expected node 20 or later, found v18.19.0'
+  assert_stderr --partial 'expected node 26 or later, found v18.19.0'
 }
 
 @test "root installs the missing programs, and nothing if none is missing" {

@@ -19,7 +19,7 @@ on:
 
 env:
   VMREPLAY_PACKAGE: github.com/vmreplay/vmreplay/sim/cmd/vmreplay@latest # pin a version: the cache keeps the first build
-  GO: "1.26.8" # the bundle and the merge need the same one
+  GO: "1.27.3" # the bundle and the merge need the same one
   BUDGET: "2000"
   SEED: ${{ inputs.seed || github.run_number }}
   CGO_ENABLED: "0" # the merge then reuses the packages that were compiled for the bundle

@@ -21,13 +21,13 @@ has() {
   esac >/dev/null
 }
 
-# check_node fails if the tests need node, and it is too old for the package that drives the browser.
+# check_node fails if the tests need node, and it is older than the release that their package.json files require.
 check_node() {
   [[ " ${needed[*]} " == *" node:"* ]] || return 0
   local version
   version=$(node --version)
-  if [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] < 20)); then
-    echo "expected node 20 or later, found $version: install a newer one, for example from nodejs.org" >&2
+  if [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] < 26)); then
+    echo "expected node 26 or later, found $version: install a newer one, for example from nodejs.org" >&2
     return 1
   fi
 }

@@ -62,7 +62,7 @@ runs:
       run: go mod download
     - uses: actions/setup-node@v7
       with:
-        node-version: 22
+        node-version: 26
     # make installs missing packages only as root. The runner's image has Chromium and a C compiler.
     - name: Install the programs that tests call
       if: inputs.target != 'build' && inputs.target != 'lint'

@@ -18,7 +18,7 @@ func TestInit(t *testing.T) {
 	r.replace("go.mod", "go 1.25", "go 1.24.0")
 	expect(t, []string{"init", r.dir, "--", "-hooks=false"}, exitOK, "vmreplay try --baseline vmreplay/baseline.yaml")
 	for file, texts := range map[string][]string{
-		".github/workflows/vmreplay.yaml":        {`go-version: "1.26"`, "vmreplay run --strict", "vmreplay diff --baseline vmreplay/baseline.yaml"},
+		".github/workflows/vmreplay.yaml":        {`go-version: "1.27"`, "vmreplay run --strict", "vmreplay diff --baseline vmreplay/baseline.yaml"},
 		"vmreplay.yaml":                          {`hooks.widgets.svc:443: "9443"`, "buildFlags: [-tags=widgets]", "- -hooks=false\n", "crds: [config/crd]"},
 		"vmreplay.guesses.yaml":                  {"from: config/samples/widget.yaml", "guess: Secret default/label", "text: name"},
 		"vmreplay/scenarios/widget-created.yaml": {"name: no-more-than-needed", "name: same-end", "../../config/crd"},

@@ -1,15 +1,14 @@
 // Package goparse is the one way in which vmreplay parses the Go source of users and of their libraries.
 //
 // That source may be written for a newer Go than the one that has built vmreplay, so a file that does not parse here may
-// compile all the same. The package makes up for the generic methods of Go 1.27. For any other syntax it returns a
-// FileError, and a caller whose verdict depends on the file must report that error and not leave it to the compiler.
+// compile all the same. The package then returns a FileError, and a caller whose verdict depends on the file must report
+// that error and not leave it to the compiler.
 //
 // Each function returns a tree even with an error. The tree then holds what the parser could read.
 //
 // # Files with newer syntax
 //
-// vmreplay understands the generic methods of Go 1.27 even if Go 1.26 has built it. A file with any other newer syntax
-// affects the commands as follows:
+// A file with newer syntax affects the commands as follows:
 //
 //   - try and diff have no verdict if the operator is built from the file. The coverage lacks the file, and a finding
 //     still fails the command.

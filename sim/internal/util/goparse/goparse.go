@@ -16,7 +16,7 @@ import (
 //go:embed *.go
 var OwnCode embed.FS
 
-// baseMode has AllErrors because the parser otherwise drops the whole tree after ten errors, such as eleven generic methods.
+// baseMode has AllErrors because the parser otherwise drops the whole tree after ten errors.
 const baseMode = parser.SkipObjectResolution | parser.AllErrors
 
 // File parses a file without its comments. The error is nil or a *FileError.
@@ -49,17 +49,10 @@ func parse(positions *token.FileSet, name string, text []byte, mode parser.Mode)
 	if !hasProblems {
 		return file, err
 	}
-	restored := restoreTypeParameters(file, text)
 	// The parser has sorted its errors by the positions that //line directives give.
-	slices.SortStableFunc(problems, func(a, b *scanner.Error) int { return a.Pos.Offset - b.Pos.Offset })
-	for _, problem := range problems {
-		at := file.FileStart + token.Pos(problem.Pos.Offset)
-		if !restored[at] {
-			place := positions.PositionFor(at, false)
-			return file, &FileError{File: name, Line: place.Line, Column: place.Column, Problem: firstMessage(text, mode, problem)}
-		}
-	}
-	return file, nil
+	first := slices.MinFunc(problems, func(a, b *scanner.Error) int { return a.Pos.Offset - b.Pos.Offset })
+	place := positions.PositionFor(file.FileStart+token.Pos(first.Pos.Offset), false)
+	return file, &FileError{File: name, Line: place.Line, Column: place.Column, Problem: firstMessage(text, mode, first)}
 }
 
 // firstMessage returns what the parser has said first at the position of a problem. With AllErrors, the parser also reports

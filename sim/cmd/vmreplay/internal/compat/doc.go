@@ -25,8 +25,7 @@
 //     that emulation.Release as suites do. The constants in apiserver/internal/catalog, sim/internal/cluster/apiserver/openapi and
 //     cluster/kubenode follow the release, and 1.37 keeps reporting v1.37.2. A race file without a version already means
 //     1.37, through minorOfUnversionedFiles.
-//  3. Update the modules, in the root and in hack/envtest, and raise newestMinor. Kubernetes 1.38 needs Go 1.27, so go.mod
-//     does too. That does not change which Go can build a user's code.
+//  3. Update the modules, in the root and in hack/envtest, and raise newestMinor.
 //  4. List what the new code can no longer emulate. Kubernetes deletes a gate, and the code of its old value, three releases
 //     after it has locked the gate. For 1.34 on the code of 1.38, these are gates that 1.35 has locked. Compare the gates of
 //     both releases, and their kinds: servedIn hides later kinds, and cannot bring back a deleted one.

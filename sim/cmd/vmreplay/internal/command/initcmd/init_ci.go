@@ -52,7 +52,7 @@ type InitSetup struct {
 	Scenarios string
 	// Dir is the folder in which it runs, relative to the root of the git repository.
 	Dir string
-	// Go is the Go release that builds both vmreplay and the operator, such as "1.26".
+	// Go is the Go release that builds both vmreplay and the operator, such as "1.27".
 	Go string
 	// Version is the version of vmreplay to install.
 	Version string

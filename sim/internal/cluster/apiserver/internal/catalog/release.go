@@ -13,7 +13,8 @@ import (
 // A server emulates the Kubernetes release of the goroutine that creates it, and every goroutine that uses the server
 // must have that release too. See package emulation.
 
-// GitVersion is the version of Kubernetes' code in this program.
+// GitVersion is the version that the server reports. It does not follow the patch releases of Kubernetes' code in this program,
+// because saved findings hold it.
 const GitVersion = "v1.37.2"
 
 // ServedIn returns the resources without the built-in kinds that a later version has introduced. kube-apiserver's
