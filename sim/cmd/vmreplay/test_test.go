@@ -22,7 +22,7 @@ func TestTestRejectsBadFlags(t *testing.T) {
 func TestSuiteFlagsAreChecked(t *testing.T) {
 	for args, want := range map[string]string{
 		"--save ./...": "--save: expected a search", "--format json": "add --for or --budget", "--for 0s": "above 0", "--budget -1": "at least 1",
-		"--for 1s --shard 1/2": "give them a --budget", "--budget 1 --shard 1/2": "each of 2 shards", "--budget 2 --shard 1/2 --update-baseline": "vmreplay merge",
+		"--for 1s --shard 3/2": "expected i/n", "--budget 1 --shard 1/2": "each of 2 shards", "--budget 2 --shard 1/2 --update-baseline": "vmreplay merge",
 		"--replay x --for 1s": "leave out one", "--replay 00000000": "neither in this module nor in the cache", "--fail-on drift": "controller or any",
 		"--for 1s --format csv": "csv", "--baseline missing.yaml": "no such file", "--for 1s --jobs 0": "--jobs",
 		"--shard 1/2": "expected --out", "--shard 3/2 --out x": "expected i/n", "--out x": "--out: expected --shard", "--budget 2 --shard 1/2 --out x": "without a search",

@@ -39,7 +39,11 @@ func Merge(reports []*Report) ([]*Report, error) {
 
 // join adds another shard of the same search.
 func (r *Report) join(o *Report) error {
-	if r.Seed != o.Seed || r.Budget != o.Budget || r.Depth != o.Depth || r.Bound != o.Bound || r.Of != o.Of {
+	if r.hasMemory() != o.hasMemory() {
+		return errors.New("the reports come from different searches: expected --budget in all shards or in none, found it in some")
+	}
+	hasOtherBudget := r.Budget != o.Budget && !r.hasMemory() // without --budget, each shard has the rounds that fit into its time
+	if r.Seed != o.Seed || hasOtherBudget || r.Depth != o.Depth || r.Bound != o.Bound || r.Of != o.Of {
 		return fmt.Errorf("the reports come from different searches: expected seed %d, budget %d, depth %d, bound %s and %d shards, found %d, %d, %d, %s and %d",
 			r.Seed, r.Budget, r.Depth, r.Bound, r.Of, o.Seed, o.Budget, o.Depth, o.Bound, o.Of)
 	}
@@ -55,6 +59,9 @@ func (r *Report) join(o *Report) error {
 		if slices.Contains(r.Shards, shard) {
 			return fmt.Errorf("shard %d is given twice", shard)
 		}
+	}
+	if r.hasMemory() {
+		r.Budget += o.Budget
 	}
 	r.Shards = append(r.Shards, o.Shards...)
 	slices.Sort(r.Shards)

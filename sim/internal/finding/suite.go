@@ -8,7 +8,7 @@ import (
 // SuiteDetails are what only the report of a suite has. The schedules of such a report are rounds, each of which runs
 // all selected tests.
 type SuiteDetails struct {
-	// Command repeats the search, or is empty if there was none.
+	// Command repeats the search, or continues it unless Report.IsRepeatable. It is empty if there was no search.
 	Command string `json:"command,omitempty"`
 	// Kubernetes holds the versions on which the search and the replays have run.
 	Kubernetes []ServerVersion `json:"kubernetes,omitempty"`
@@ -24,6 +24,10 @@ type SuiteDetails struct {
 	// ClockTrials and ClocksTried count the same for the faults of the clock.
 	ClockTrials int `json:"clockTrials,omitempty"`
 	ClocksTried int `json:"clocksTried,omitempty"`
+	// Searches is 0 unless the search has a memory. It then counts this search and those that it continues, and Covered counts
+	// the trials of all kinds that any of them has run.
+	Searches int `json:"searches,omitempty"`
+	Covered  int `json:"covered,omitempty"`
 	// Probes counts the probes that cover each reading line once, and ProbesTried those of them that have run. FurtherProbes
 	// counts the other probes that have run.
 	Probes        int `json:"probes,omitempty"`
@@ -40,6 +44,13 @@ type SuiteDetails struct {
 	Unvaried int    `json:"unvaried,omitempty"`
 	Notes    []Note `json:"notes,omitempty"`
 }
+
+// hasMemory reports whether a search of a suite has had only a time limit, and so a memory.
+func (r *Report) hasMemory() bool { return r.Suite != nil && r.Suite.Searches > 0 }
+
+// IsRepeatable reports whether a search with the report's budget makes the same runs. That is not so if the search has
+// continued another, or if its shards have divided the trials instead of the rounds.
+func (r *Report) IsRepeatable() bool { return !r.hasMemory() || r.Suite.Searches == 1 && r.Of == 1 }
 
 // A Note is a result of a suite that is not a finding.
 type Note struct {
@@ -80,6 +91,8 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	sum.StallsTried = s.StallsTried + o.StallsTried
 	sum.ClockTrials = max(s.ClockTrials, o.ClockTrials)
 	sum.ClocksTried = s.ClocksTried + o.ClocksTried
+	sum.Searches = max(s.Searches, o.Searches)
+	sum.Covered = s.Covered + o.Covered
 	sum.Probes = max(s.Probes, o.Probes)
 	sum.ProbesTried = s.ProbesTried + o.ProbesTried
 	sum.FurtherProbes = s.FurtherProbes + o.FurtherProbes

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
@@ -29,6 +30,8 @@ type FaultPlan struct {
 	MaxOperations int
 	// MaxWork, if not 0, abandons a run whose SuiteResult.Work would be larger. The work of a single test is always bounded.
 	MaxWork int
+	// MaxTestTime, if not 0, abandons the run when one test has taken that much real time, and sets SuiteResult.SlowTest.
+	MaxTestTime time.Duration
 	// Enough, if not 0, ends the run with the first test that ends after that many operations.
 	Enough int
 	// Shown, if not nil, names the only tests that keep their operations and their parts of the trace, together with their

@@ -18,6 +18,8 @@ type SuiteResult struct {
 	EndedByFramework bool `json:",omitempty"`
 	// Detail explains the endings Hung and Abandoned.
 	Detail string
+	// SlowTest names the test that has exceeded FaultPlan.MaxTestTime. Detail then says where its time goes.
+	SlowTest string `json:"-"`
 	// RefusesProgram reports that the run was abandoned at the start of a program, which the system cannot isolate.
 	RefusesProgram bool `json:"-"`
 	// Stacks holds the stacks of a run that has hung, beginning with the goroutines that Detail names.

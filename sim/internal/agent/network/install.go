@@ -43,12 +43,12 @@ func InstallForSuite(env *agent.Env) *Network {
 func podInterfaces() ([]net.Interface, []net.Addr) {
 	const up = net.FlagUp | net.FlagRunning
 	return []net.Interface{
-			{Index: 1, MTU: 65536, Name: "lo", Flags: up | net.FlagLoopback},
-			{Index: 2, MTU: 1500, Name: "eth0", Flags: up | net.FlagBroadcast | net.FlagMulticast, HardwareAddr: net.HardwareAddr{2, 0, 10, 0, 0, 2}},
-		}, []net.Addr{
-			&net.IPNet{IP: net.IPv4(127, 0, 0, 1), Mask: net.CIDRMask(8, 32)},
-			&net.IPNet{IP: net.IPv4(10, 0, 0, 2), Mask: net.CIDRMask(24, 32)},
-		}
+		{Index: 1, MTU: 65536, Name: "lo", Flags: up | net.FlagLoopback},
+		{Index: 2, MTU: 1500, Name: "eth0", Flags: up | net.FlagBroadcast | net.FlagMulticast, HardwareAddr: net.HardwareAddr{2, 0, 10, 0, 0, 2}},
+	}, []net.Addr{
+		&net.IPNet{IP: net.IPv4(127, 0, 0, 1), Mask: net.CIDRMask(8, 32)},
+		&net.IPNet{IP: net.IPv4(10, 0, 0, 2), Mask: net.CIDRMask(24, 32)},
+	}
 }
 
 // ReachesOwnServer reports whether a URL leads to the pod itself, directly or through a Service.

@@ -61,6 +61,10 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 	}
 	if c.IsFirstRun() {
 		s.SampleFile = c.SampleFile
+		s.FirstSample = firstSampleOfPlainRun
+	} else if limitsTestTime(c) {
+		s.SampleFile = j.sampleFile()
+		s.FirstSample = firstSampleOfSearch
 	}
 	if os.Getenv("GOMAXPROCS") == "" {
 		s.Unset = append(s.Unset, "GOMAXPROCS")

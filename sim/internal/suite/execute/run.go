@@ -27,6 +27,8 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		return nil, err
 	}
 	defer entries.remove()
+	ctx, endWatch := watchTestTime(ctx, &c, entries)
+	defer endWatch()
 	cmd, confined, err := commandOf(&c, entries)
 	defer confined.release()
 	if err != nil {
@@ -56,6 +58,7 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	if r == nil {
 		r = d.result()
 		setEnding(r, report, cmd)
+		noteSlowTest(ctx, r)
 	}
 	if c.IsFirstRun() {
 		d.progress.retries.acceptRetries(r, c.Args)

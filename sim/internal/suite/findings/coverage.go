@@ -21,7 +21,8 @@ const (
 // A Coverage says how far the searches of one command have come with their planned trials, and what the rest would cost.
 // People read "planned faults" for the trials, and "schedules" for the rounds.
 type Coverage struct {
-	planned, tried int
+	// tried includes the trials of the earlier searches that these continue. searches is 0 for searches without a memory.
+	planned, tried, searches int
 	// tests counts the searched tests of all suites.
 	tests int
 	// roundsInAll is the number of rounds with which the suite that needs the most would run all its trials.
@@ -48,10 +49,19 @@ func CoverageOf(reports ...*finding.Report) (c Coverage) {
 // PlannedTrials counts the trials of all kinds.
 func PlannedTrials(s *finding.SuiteDetails) int { return s.Trials + s.StallTrials + s.ClockTrials }
 
+// triedTrials counts the trials that the search itself has run.
+func triedTrials(s *finding.SuiteDetails) int {
+	return min(s.Tried, s.Trials) + min(s.StallsTried, s.StallTrials) + min(s.ClocksTried, s.ClockTrials)
+}
+
 func (c *Coverage) add(r *finding.Report) {
 	s := r.Suite
 	planned := PlannedTrials(s)
-	tried := min(s.Tried, s.Trials) + min(s.StallsTried, s.StallTrials) + min(s.ClocksTried, s.ClockTrials)
+	tried := triedTrials(s)
+	if s.Searches > 0 {
+		tried = min(s.Covered, planned)
+	}
+	c.searches = max(c.searches, s.Searches)
 	c.planned += planned
 	c.tried += tried
 	c.tests += s.Tests
@@ -78,10 +88,26 @@ func (c Coverage) Untried() string {
 	return fmt.Sprintf("%d%% of the planned faults", 100-percentTried)
 }
 
+// IsRemembered reports whether the next search with the same command continues this one.
+func (c Coverage) IsRemembered() bool { return c.searches > 0 }
+
+// Together says what all searches have tried together, or returns "" unless this one continues another.
+func (c Coverage) Together() string {
+	switch {
+	case c.searches < 2 || c.planned == 0:
+		return ""
+	case c.IsPartial():
+		return fmt.Sprintf("%d searches together have tried %d of %d planned faults", c.searches, c.tried, c.planned)
+	}
+	return fmt.Sprintf("%d searches together have completed the plan", c.searches)
+}
+
 // Advice says how to go on with a search that IsPartial.
 func (c Coverage) Advice() string {
 	const again = "run the same command with "
 	switch {
+	case c.IsRemembered():
+		return "run the same command again, which continues with the faults that no search has tried"
 	case c.growth == 0:
 		return "to try more faults, " + again + "a higher --for or --budget, or select fewer tests"
 	case c.isWithinReach():
@@ -105,7 +131,7 @@ func (c Coverage) isWithinReach() bool {
 	return c.timeForAll() <= longestAdvisedTime
 }
 
-// timeForAll includes the rounds that have run, because a search always begins with the first round.
+// timeForAll includes the rounds that have run, because a search without a memory begins with the first round.
 func (c Coverage) timeForAll() time.Duration {
 	const margin = 10 // the pace varies, so the time is a tenth longer
 	whole := time.Duration(float64(c.took) * c.growth)

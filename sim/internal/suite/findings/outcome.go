@@ -91,7 +91,7 @@ func settle(r *finding.Report, known []finding.Known) {
 	})
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		if f.First > 0 {
+		if f.First > 0 && r.IsRepeatable() {
 			f.Account.Search = r.Suite.Command
 		}
 		r.Suite.Notes = slices.DeleteFunc(r.Suite.Notes, func(n finding.Note) bool {
@@ -144,7 +144,8 @@ func withoutDisputedExcuses(notes []finding.Note) []finding.Note {
 func isComplete(r *finding.Report) bool {
 	showsGap := func(n finding.Note) bool { return IsObjection(n) || n.Kind == NoteUnsettled } // a released shard may have let it pass
 	isInDoubt := func(f finding.Finding) bool { return f.Doubt != "" }
-	return r.Variant == allTests && r.Suite.Tests > 0 && r.Suite.Stuck == 0 &&
+	reliesOnMemory := !r.IsRepeatable() && triedTrials(r.Suite) < PlannedTrials(r.Suite) // older code may have had the other trials
+	return !reliesOnMemory && r.Variant == allTests && r.Suite.Tests > 0 && r.Suite.Stuck == 0 &&
 		!slices.ContainsFunc(r.Suite.Notes, showsGap) && !slices.ContainsFunc(r.Findings, isInDoubt)
 }
 

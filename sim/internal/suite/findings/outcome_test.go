@@ -45,7 +45,7 @@ func collectorIn(module, pkg string, j *Judging) *SuiteCollector {
 func addSearch(l *SuiteCollector, found races.SuiteReport) *SuiteCollector {
 	found.Searched = []string{"rings"}
 	found.Trials = map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 2, Tried: 2}}
-	l.AddSearch(&found, Limits{For: time.Minute}, false, func(budget int) string { return fmt.Sprint("vmreplay test --budget ", budget) })
+	l.AddSearch(&found, Limits{For: time.Minute}, false, func(l Limits) string { return fmt.Sprint("vmreplay test --budget ", l.Budget) })
 	return l
 }
 

@@ -86,13 +86,10 @@ func Replay(ctx context.Context, j *Judging, s *suite.BuiltSuite, f *racefile.Ra
 	if err != nil {
 		return nil, err
 	}
-	if r.isExcused {
-		return r.Conclude(ctx), nil
-	}
 	if err := runAloud(ctx, j, streams, s, r.Current.Race.Schedule); err != nil {
 		return nil, err
 	}
-	if j.Save {
+	if j.Save && !r.isExcused {
 		r.collector.save(r.Current)
 	}
 	return r.Conclude(ctx), nil

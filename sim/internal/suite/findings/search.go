@@ -18,7 +18,7 @@ import (
 type Limits struct {
 	// For is the time for all suites together, or 0.
 	For time.Duration
-	// Budget is the number of rounds for each suite, or 0. Shard, from 1 to Shards, selects a part of them; both are 0 for all.
+	// Budget is the number of rounds for each suite, or 0. Shard, from 1 to Shards, selects a part of the search; both are 0 for all.
 	Budget, Shard, Shards int
 	// Probes adds the probes to the search.
 	Probes bool
@@ -69,6 +69,12 @@ func (l *SuiteCollector) noteGaps(found *races.SuiteReport) {
 		l.note(NoteNoVerdict, verdict.Unfinished, "%d of %s got stuck, so a fault may make the code spin: look for a loop that never waits, "+
 			"or pass a longer --stuck if the tests really compute that long", found.Stuck, render.Plural(found.Rounds, "schedule"))
 	}
+	for _, slow := range found.TooSlow {
+		l.note(NoteNoVerdict, verdict.Unfinished, "%s; the search has set it aside: leave it out with -skip or -ginkgo.skip, or give --for more time", slow.Detail)
+	}
+	if n := len(found.TooSlow); n > 0 {
+		l.note(NoteNotRun, verdict.Passed, "%s in %s", render.Plural(n, "slow test"), l.report.Path)
+	}
 	if found.FirstStuck != nil {
 		l.note(NoteNoVerdict, verdict.Unfinished, "%s", found.FirstStuck)
 	}
@@ -80,17 +86,22 @@ func (l *SuiteCollector) noteGaps(found *races.SuiteReport) {
 	}
 }
 
-// AddSearch enters the result of the suite's search. commandFor returns the command that repeats a search.
-func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, interrupted bool, commandFor func(budget int) string) {
+// AddSearch enters the result of the suite's search. commandFor returns the command of a search with some limits.
+func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, interrupted bool, commandFor func(Limits) string) {
 	r := l.report
 	l.planned.Set(l.searchItem(), verdict.Passed, "") // the notes say what is wrong with its result
 	l.addKubernetes(found.Kubernetes...)
-	r.Budget = cmp.Or(limits.Budget, found.Rounds, 1)
+	r.Budget = cmp.Or(limits.Budget, found.Progress.EarlierRounds+found.Rounds, 1)
 	r.Shards = []int{max(limits.Shard, 1)}
 	r.Of = max(limits.Shards, 1)
 	lacksRounds := HasTrials(found) && found.Rounds < limits.rounds()
 	r.Interrupted = interrupted || lacksRounds
-	countSearch(r, found, commandFor(r.Budget))
+	r.Suite.Searches = found.Progress.Searches
+	r.Suite.Covered = found.Progress.Covered
+	if r.IsRepeatable() {
+		limits.Budget = r.Budget
+	}
+	countSearch(r, found, commandFor(limits))
 	l.noteGaps(found)
 	for _, f := range found.Broken {
 		l.noteBroken(f, found.Races)
@@ -110,6 +121,7 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	}
 	for _, f := range found.Excused {
 		l.noteExcuse(f)
+		l.offerReplay(f.Race, "repeats it")
 	}
 	for _, a := range found.Advice {
 		l.note(NoteAdvice, verdict.Passed, "%s", a.Text)

@@ -65,7 +65,7 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	}
 	took := time.Since(began)
 	for i, r := range searched {
-		all[i].AddSearch(r, l, ctx.Err() != nil, func(budget int) string { return o.searchCommand(budget, l.Probes) })
+		all[i].AddSearch(r, l, ctx.Err() != nil, o.searchCommand)
 		sayYields(&o, r)
 		all[i].RecordDuration(took, l)
 	}
@@ -103,7 +103,11 @@ func sayYields(o *Options, r *races.SuiteReport) {
 	var clauses []string
 	for _, kind := range slices.Sorted(maps.Keys(r.Yields)) {
 		y := r.Yields[kind]
-		clauses = append(clauses, fmt.Sprintf("%s %.1fs in %s for %s", kind, y.Took.Seconds(), render.Plural(y.Runs, "run"), render.Plural(y.Findings, "finding")))
+		clause := fmt.Sprintf("%s %.1fs in %s", kind, y.Took.Seconds(), render.Plural(y.Runs, "run"))
+		if y.Findings > 0 {
+			clause += " for " + render.Plural(y.Findings, "finding")
+		}
+		clauses = append(clauses, clause)
 	}
 	console.Say(o.Stderr, "time of "+r.Suite.Package()+": "+strings.Join(clauses, ", "))
 }
@@ -126,7 +130,16 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suit
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
-	return search.Run(ctx, built, search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Found: announce})
+	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Found: announce}
+	if l.For > 0 {
+		settings.Deadline = began.Add(l.For)
+	}
+	if l.Budget == 0 {
+		var save func()
+		settings.Memories, save = openMemories(o, built)
+		defer save()
+	}
+	return search.Run(ctx, built, settings)
 }
 
 func selectsTests(r *races.SuiteReport) bool {
@@ -137,10 +150,14 @@ func selectsTests(r *races.SuiteReport) bool {
 	return hasPassingTests && !r.OnlyParents
 }
 
-// searchCommand returns the command that repeats a search with a budget.
-func (o *Options) searchCommand(budget int, withProbes bool) string {
-	command := fmt.Sprintf("vmreplay test --budget %d %s", budget, o.repeatFlags())
-	if withProbes {
+// searchCommand returns the command for a search of all shards with other limits.
+func (o *Options) searchCommand(l findings.Limits) string {
+	limit := fmt.Sprint("--budget ", l.Budget)
+	if l.Budget == 0 {
+		limit = fmt.Sprint("--for ", l.For)
+	}
+	command := fmt.Sprintf("vmreplay test %s %s", limit, o.repeatFlags())
+	if l.Probes {
 		command += " --probes"
 	}
 	if o.Command != nil {

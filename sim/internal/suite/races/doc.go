@@ -19,6 +19,7 @@
 //     similar schedules.
 //   - analysis starts every run, within a bound, and holds a failure while it passes through steps 3 to 5.
 //   - planning has what the kinds need to plan their rounds.
+//   - memory keeps what a search has tried and found, for the next one.
 //   - symptom turns a data race, a hot loop or the finding of a probe into a failure, so that the stages need no special case.
 //   - runquery answers questions about runs that have ended.
 //

@@ -53,6 +53,8 @@ type SuiteReport struct {
 	// are not searched.
 	Searched []string
 	Broken   []Failed
+	// TooSlow holds the tests that have not ended in time without faults. They are not searched either.
+	TooSlow []SlowTest
 	// Retried holds the specs that pass without faults only at a later attempt. They are not searched either.
 	Retried []Failed
 	// Unsettled holds failures at lines that no race explains, and whose analysis the end of the search has prevented.
@@ -68,6 +70,8 @@ type SuiteReport struct {
 	FirstStuck *StuckRound
 	// Trials has an entry for each kind of fault.
 	Trials map[KindName]TrialCount
+	// Progress is the zero value unless the search has had a memory.
+	Progress SearchProgress
 	// Yields says what each kind has cost and found. A process with several rounds counts for the kind of its first.
 	Yields map[KindName]KindYield
 	// Probes is what has become of the probes.
@@ -87,6 +91,12 @@ type SuiteReport struct {
 	Specs []string
 }
 
+// A SlowTest is a test that a search has set aside.
+type SlowTest struct {
+	// Detail names the test, and says how long it has run and where its time goes.
+	Name, Detail string
+}
+
 // AbandonedRuns are runs that have exceeded their bound, or in which the code has computed for too long without waiting.
 type AbandonedRuns struct {
 	Count int
@@ -101,7 +111,7 @@ type Failed struct {
 	// NeedsError reports that the run had a failed request.
 	NeedsError bool
 	Reason     string
-	// Race, if set, lets Finish analyse an unsettled failure. Its ID is provisional.
+	// Race, if set, lets Finish analyse an unsettled or excused failure. Its ID is provisional.
 	Race *Race
 	// IsSequel reports that the reason is an earlier failure.
 	IsSequel bool
@@ -152,10 +162,23 @@ const (
 	OfVersions KindName = "versions"
 )
 
-// OfProbes stands for the probes in SuiteReport.Yields. They have no faults, and no trials.
-const OfProbes KindName = "probes"
+// These stand for the other uses of a search's time in SuiteReport.Yields. They have no trials.
+const (
+	OfProbes     KindName = "probes"
+	OfReference  KindName = "without faults"
+	OfKnownRaces KindName = "known findings"
+	OfAnalyses   KindName = "analyses"
+)
 
-// A KindYield compares the cost of one kind's runs with their use. The analyses of failures are not counted.
+// A SearchProgress says how far all searches of a suite have come together.
+type SearchProgress struct {
+	// Searches includes this search, and EarlierRounds does not include its rounds.
+	Searches, EarlierRounds int
+	// Covered counts the planned trials of this shard that any search has run.
+	Covered int
+}
+
+// A KindYield compares the cost of one kind's runs with their use.
 type KindYield struct {
 	Runs, Findings int
 	// Took is the real time of those runs, so it differs between two equal searches.

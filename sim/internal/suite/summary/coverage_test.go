@@ -138,3 +138,49 @@ func TestAFlakeThatIsNotReproducedGetsATimeLimit(t *testing.T) {
 		t.Errorf("want three quarters untried, and 88s for all, got %+v", summary)
 	}
 }
+
+func TestTheSummarySaysWhatAllSearchesHaveCovered(t *testing.T) {
+	for progress, pattern := range map[races.SearchProgress]string{
+		{Searches: 1, Covered: 25}:                     `1 test not tried 75% of the planned faults next run the same command again, which continues`,
+		{Searches: 3, EarlierRounds: 20, Covered: 70}:  `3 searches together have tried 70 of 100 planned faults not tried 30% of the planned faults`,
+		{Searches: 5, EarlierRounds: 40, Covered: 100}: `5 searches together have completed the plan not tried nothing that was planned next the plan is complete`,
+	} {
+		found := partialSearch()
+		found.Progress = progress
+		expectText(t, concluded(t, collected(t, found, findings.Limits{For: time.Minute}, false, time.Minute)), pattern)
+	}
+}
+
+func TestShardsWithMemoriesMergeWhateverTheirRounds(t *testing.T) {
+	var reports []*finding.Report
+	for shard, covered := range []int{30, 40} {
+		found := partialSearch()
+		found.Rounds += shard
+		found.Progress = races.SearchProgress{Searches: 2, EarlierRounds: 7, Covered: covered}
+		limits := findings.Limits{For: time.Minute, Shard: shard + 1, Shards: 2}
+		report := concluded(t, collected(t, found, limits, false, time.Minute)).Reports[0]
+		report.Path = "./till" // each collector has a folder of its own
+		reports = append(reports, report)
+	}
+	merged, err := finding.Merge(reports)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := findings.Merge(t.Context(), findings.Judging{}, merged)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectText(t, OfSearch(out), `21 schedules of 1 test; 2 searches together have tried 70 of 100 planned faults`)
+}
+
+func TestASearchThatReliesOnEarlierOnesCallsNoFindingGone(t *testing.T) {
+	for searches, wantGone := range map[int]int{1: 1, 2: 0} {
+		found := partialSearch()
+		found.Progress = races.SearchProgress{Searches: searches, Covered: 100}
+		l := collected(t, found, findings.Limits{For: time.Minute}, false, time.Minute)
+		l.Judging.Baseline = []finding.Known{{ID: "12345678", Scenario: l.Built.Package(), Budget: 1}}
+		if gone := concluded(t, l).Reports[0].Gone; len(gone) != wantGone {
+			t.Errorf("search %d: expected %d findings that are gone, found %v", searches, wantGone, gone)
+		}
+	}
+}

@@ -66,6 +66,9 @@ func (out *SearchText) tried() string {
 	if versions := out.describeKubernetes(); len(versions) == 1 {
 		text += ", on " + versions[0]
 	}
+	if together := out.Coverage().Together(); together != "" {
+		text += "; " + together
+	}
 	return text
 }
 

@@ -75,6 +75,8 @@ func (out *SearchText) nextWithoutFinding() string {
 		return out.Coverage().Advice()
 	case out.totals().probesLeft > 0:
 		return "to run the remaining probes, run the same command with a longer --for"
+	case out.Coverage().IsRemembered():
+		return "the plan is complete; the same command now repeats the faults that were tried longest ago, and then draws new random ones"
 	}
 	return "to try other random faults, run the same command with another --seed"
 }

@@ -26,7 +26,7 @@ func sampleCollector(t *testing.T, j findings.Judging) *findings.SuiteCollector 
 	return findings.NewCollector(&j, &suite.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}})
 }
 
-func searchCommand(budget int) string { return fmt.Sprint("vmreplay test --budget ", budget) }
+func searchCommand(l findings.Limits) string { return fmt.Sprint("vmreplay test --budget ", l.Budget) }
 
 func sampleRace(id string, class races.RaceClass, delay time.Duration) *races.Race {
 	const name = "rings\x1b[2J\n::error::"

@@ -108,7 +108,7 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 	for _, name := range s.Unset {
 		os.Unsetenv(name)
 	}
-	samples := machine.NewSampler(s.SampleFile)
+	samples := machine.NewSampler(s.SampleFile, s.FirstSample)
 	out := machine.NewOutside(samples)
 	stopProfile, err := machine.StartProfile(s.CPUProfile)
 	if err != nil {

@@ -18,6 +18,7 @@ const (
 	Findings   = "findings"
 	Logs       = "logs"
 	Results    = "results"
+	Searches   = "searches"
 	Suites     = "suites"
 )
 
@@ -53,7 +54,7 @@ func Open() (*Cache, error) {
 	c.Dir = root
 	c.parts = append(c.parts, part{"bundles", filepath.Join(root, "bundles")}, part{"parsed CRDs", filepath.Join(root, "crds")},
 		part{"diff results", filepath.Join(root, Results)}, part{"pack scenarios", filepath.Join(root, Checkouts)},
-		part{"suite results", filepath.Join(root, Suites)})
+		part{"suite results", filepath.Join(root, Suites)}, part{"search memories", filepath.Join(root, Searches)})
 	return c, nil
 }
 

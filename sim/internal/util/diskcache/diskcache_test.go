@@ -159,7 +159,7 @@ func TestUsage(t *testing.T) {
 	t.Setenv("GOCACHE", goCache)
 	want := &Usage{
 		Dir: c.Dir, Limit: DefaultLimit, Total: 500, Findings: Amount{1, 100}, Other: 100, Go: &Folder{goCache, 3},
-		Parts: []Part{{"programs", Amount{2, 200}}, {"build files", Amount{1, 100}}, {"bundles", Amount{1, 100}}, {"parsed CRDs", Amount{1, 100}}, {"diff results", Amount{}}, {"pack scenarios", Amount{}}, {"suite results", Amount{}}},
+		Parts: []Part{{"programs", Amount{2, 200}}, {"build files", Amount{1, 100}}, {"bundles", Amount{1, 100}}, {"parsed CRDs", Amount{1, 100}}, {"diff results", Amount{}}, {"pack scenarios", Amount{}}, {"suite results", Amount{}}, {"search memories", Amount{}}},
 	}
 	for _, path := range []string{os.Getenv("PATH"), ""} {
 		if t.Setenv("PATH", path); path == "" {

@@ -62,4 +62,11 @@ func TestALostWakeUpIsAFindingAndAMissedDeadlineIsNot(t *testing.T) {
 	text, _ := vmreplayTest(t, goroutinesFixture, "--budget=12", "./testdata/signals").expect(exitFailed,
 		`^1\. "TestLostWakeUp" fails`, `^excused +"TestPollsUntilADeadline" .*the test polls`, `1 new finding`)
 	expectReleasedIDs(t, "lost wake-up", text)
+	excused := regexp.MustCompile(`--replay\s+(\w+)\s+repeats`).FindStringSubmatch(text)
+	if excused == nil {
+		t.Fatalf("expected the ID of the excused failure, found\n%s", text)
+	}
+	for range 2 {
+		vmreplayTest(t, goroutinesFixture, "--replay", excused[1]).expect(exitOK, `^--- FAIL: TestPollsUntilADeadline`, `^excused .*the test polls`)
+	}
 }

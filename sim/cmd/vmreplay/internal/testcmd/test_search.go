@@ -45,11 +45,11 @@ type suiteFlags struct {
 
 func addSuiteFlags(a *cli.App, c *cobra.Command, s *suiteFlags) {
 	f := c.Flags()
-	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer")
+	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer; without --budget, it continues the earlier searches")
 	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many schedules for each suite; a schedule runs each selected test once")
 	f.BoolVar(&s.limits.Probes, "probes", false, "add probes to a search, which look for missing watches and stuck deletions; their findings are advice")
 	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
-	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a --budget, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
+	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a search, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
 	f.StringVar(&s.out, "out", "", "the `folder` in which a shard of a plain run records its results for vmreplay merge")
 	f.StringSliceVar(&s.divide, "divide", nil, "divide the tests of these `suites` among the shards, because they do not affect each other: ./internal/controller,./test/...")
 	f.StringSliceVar(&s.undivided, "undivided", nil, "keep these `suites` whole, and divide the others, or those of --divide")
@@ -88,13 +88,12 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.limits.Budget <= 0, fmt.Sprintf("expected at least 1, found %d", s.limits.Budget), "budget")
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
-	reject(s.searches() && s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
 	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "divide", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
 	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes")
 	if err == nil && f.Changed("shard") && s.searches() {
 		s.limits.Shard, s.limits.Shards, err = cli.ParseShard(s.shard)
-		reject(s.limits.Budget < s.limits.Shards, fmt.Sprintf("expected a schedule for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
+		reject(s.limits.Budget < s.limits.Shards && s.limits.Budget > 0, fmt.Sprintf("expected a schedule for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
 		reject(true, "a shard has only some of the findings: pass the flag to vmreplay merge", "update-baseline")
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/samples"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
@@ -122,6 +123,19 @@ func (w *watcher) note(own string) {
 		fmt.Fprintf(w.notes, "vmreplay: %s %s\n", name, activity)
 	}
 	w.read[own] = len(text)
+}
+
+// describe says which test runs at the end of some samples, and which call has the most of them. It returns "" without samples.
+func describe(text string) string {
+	all := samples.Parse(text)
+	if all == nil {
+		return ""
+	}
+	_, busiest := samples.Busiest(all)
+	if test := all[len(all)-1].Test; test != "" {
+		return fmt.Sprintf("is still running, now %q; %s", test, busiest)
+	}
+	return "has not begun its first test; " + busiest
 }
 
 // An outputState changes when any process writes to a file or a terminal, and on most systems to a pipe. Reading the output

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
@@ -22,16 +23,21 @@ type SuiteRunner struct {
 	run   suite.CaseRunner
 	// hasOvertime is set for the runner of a FailureAnalysis: see stop.WithOvertime.
 	hasOvertime bool
+	// purpose, if set, is charged with the time of each run.
+	purpose races.KindName
 	*runnerState
 }
 
 // A runnerState is what a runner shares with those that Through derives from it.
 type runnerState struct {
-	// Fatal names the tests that hang or crash without faults. Only the run of a schedule includes them.
+	// Fatal names the tests that hang, crash or are too slow without faults. Only the run of a schedule includes them.
 	Fatal []string
 	// maxWork is the suite.FaultPlan.MaxWork of one pass through the tests. It is 0 until BoundBy is called.
 	maxWork   int
 	abandoned []abandonedRun
+	// spent holds the cost of each purpose. The workers of the loop write it.
+	spent   map[races.KindName]races.KindYield
+	spentMu sync.Mutex
 }
 
 type abandonedRun struct {
@@ -47,7 +53,7 @@ const maxGrowth, extraWork = 5, 300_000
 
 // NewRunner returns the runner of a suite.
 func NewRunner(s *suite.BuiltSuite, run suite.CaseRunner) *SuiteRunner {
-	return &SuiteRunner{Suite: s, run: run, runnerState: &runnerState{}}
+	return &SuiteRunner{Suite: s, run: run, runnerState: &runnerState{spent: map[races.KindName]races.KindYield{}}}
 }
 
 // RunOnce makes one run for a caller that is no task of a loop. The result is nil if ctx has ended.
@@ -61,10 +67,32 @@ func (s *SuiteRunner) Through(wrap func(suite.CaseRunner) suite.CaseRunner) *Sui
 	return &SuiteRunner{Suite: s.Suite, run: wrap(s.run), runnerState: s.runnerState}
 }
 
+// For returns a runner whose runs Spent lists under a purpose.
+func (s *SuiteRunner) For(purpose races.KindName) *SuiteRunner {
+	charged := *s
+	charged.purpose = purpose
+	return &charged
+}
+
+// Spent returns the cost of each purpose. The loop must have ended.
+func (s *SuiteRunner) Spent() map[races.KindName]races.KindYield { return s.spent }
+
+func (s *SuiteRunner) charge(r *suite.SuiteResult) {
+	if s.purpose == "" || r == nil {
+		return
+	}
+	s.spentMu.Lock()
+	defer s.spentMu.Unlock()
+	cost := s.spent[s.purpose]
+	cost.Runs++
+	cost.Took += r.Took
+	s.spent[s.purpose] = cost
+}
+
 func (s *SuiteRunner) withOvertime() *SuiteRunner {
-	extended := *s
+	extended := s.For(races.OfAnalyses)
 	extended.hasOvertime = true
-	return &extended
+	return extended
 }
 
 // BoundBy lets the later runs do a few times the work of one that has had a verdict. Until the first call, runs have only
@@ -106,6 +134,7 @@ func (s *SuiteRunner) boundedCase(t *loop.T, c suite.Invocation, maxWork int) lo
 		defer cancel()
 		defer stop.OnAbort(limit, cancel)()
 		r, err := s.run(ctx, c)
+		s.charge(r)
 		if err != nil || r.Ending == suite.Interrupted {
 			return loop.Skipped(err)
 		}

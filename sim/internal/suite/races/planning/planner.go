@@ -10,9 +10,11 @@ import (
 
 // A Planner plans the trials of one kind of fault in one suite. A trial is what one round does to one test.
 type Planner interface {
-	// Add plans the trials of a test that has passed in the reference run, and returns their number. canVary reports whether
+	// Add plans the trials of a test that has passed in the reference run, and returns their keys. canVary reports whether
 	// the kind has any fault for that test.
-	Add(test *suite.TestRun, reference *suite.SuiteResult) (trials int, canVary bool)
+	Add(test *suite.TestRun, reference *suite.SuiteResult) (trials []TrialKey, canVary bool)
+	// Offer holds back the trials that are not due, until another call. The other methods ignore those trials.
+	Offer(isDue func(TrialKey) bool)
 	// HasTrials reports whether any trial has not been dealt.
 	HasTrials() bool
 	// HasBroadTrials reports whether the next trial is one of the kind's few broad ones, which find most for their cost.
@@ -31,13 +33,13 @@ type RandomFaults func(*suite.FaultPlan, *rand.Rand)
 // A SearchRound is one run of the selected tests, or of those in which it has something to vary. No round has faults of two kinds,
 // apart from those of parallel tests.
 type SearchRound struct {
-	// Number counts from 1.
+	// Number counts from 1, and includes the rounds of the earlier searches that this one continues.
 	Number int
 	Seed   uint64
 	Plan   *suite.FaultPlan
 	Kind   races.KindName
-	// Covers counts the trials of each test whose faults are not random.
-	Covers map[string]int
+	// Covers holds the trials of each test whose faults are not random.
+	Covers map[string][]TrialKey
 	// Company, if not nil, names the tests of a round that runs more than the searched ones. Such a round has no trials.
 	Company []string
 	// NeedsOwnProcess keeps the round from sharing a process with other rounds.
@@ -66,7 +68,12 @@ type SearchedSuite struct {
 	HasSpecs bool
 	// MayFailWrites is false in the search for a reported failure, because real envtest fails no request.
 	MayFailWrites bool
+	// FirstDraw is not 0 in a shard whose rounds have the same numbers as those of the other shards.
+	FirstDraw uint64
 }
+
+// DrawOf returns the number from which a round derives its random faults and orders.
+func (all *SearchedSuite) DrawOf(r SearchRound) uint64 { return all.FirstDraw + uint64(r.Number) }
 
 // A SearchedTest is a test that passes without faults.
 type SearchedTest struct {

@@ -90,6 +90,13 @@ func (b *backlog) familiarity(s *suspect) int {
 	return n
 }
 
+// noteTrigger records the places of the faults that the failure of a suspect needs.
+func (b *backlog) noteTrigger(found *suspect, places []string) {
+	if places != nil && !found.isRejected {
+		b.triggers = append(b.triggers, places)
+	}
+}
+
 // file adds a suspect, and starts an analyst if one is free.
 func (s *suiteSearch) file(t *loop.T, found *suspect) {
 	s.waiting = append(s.waiting, found)
@@ -198,13 +205,11 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 	}
 	if len(a.Schedule.Faults()) > maxFaults && !a.IsCutShort && !s.meetsGoal(found) {
 		s.analysed[found.symptom]-- // another schedule may need fewer
-		s.Excused = races.WithFailed(s.Excused, races.FailedOf(a.Failing, fmt.Sprintf("shrinking leaves more than %d faults, which is too much bad luck", maxFaults)))
+		excuse(s, races.FailedOf(a.Failing, fmt.Sprintf("shrinking leaves more than %d faults, which is too much bad luck", maxFaults)), a.Schedule)
 		return
 	}
 	shrink.RetryAlone(a)
-	if places := runquery.FaultPlaces(a.Failing); places != nil && !found.isRejected {
-		s.triggers = append(s.triggers, places)
-	}
+	s.noteTrigger(found, runquery.FaultPlaces(a.Failing))
 	if a.Schedule.HasErrors() && !found.isRejected && !runquery.EndsAbruptly(a.Result) {
 		if bug := cause.RaceOf(a, analysis.ControlVerdict{Class: races.ControllerBug}); s.hasBug(bug.ID) { // the line has been judged
 			s.add(a, bug)
@@ -239,7 +244,7 @@ func judgeShrunk(s *suiteSearch, t *loop.T, a *analysis.FailureAnalysis, found *
 			a.Failing.Name, races.SiteOf(a.Failing.Test, a.Failing.Failure))
 		return
 	case v.Excuse != "":
-		s.Excused = races.WithFailed(s.Excused, races.FailedOf(a.Failing, v.Excuse))
+		excuse(s, races.FailedOf(a.Failing, v.Excuse), a.Schedule)
 		return
 	}
 	if found.passesLater() {

@@ -3,6 +3,7 @@
 //   - search.go makes the reference run and the rounds. rounds.go deals those, and order.go divides them among the kinds of fault.
 //   - repeat.go lets the rounds of a few short tests share processes.
 //   - backlog.go takes each failure through the packages shrink, classify and cause.
+//   - recall.go continues earlier searches from their memory, and recall_races.go replays their races.
 //   - probe_search.go runs the probes, which package probes chooses and judges.
 //   - goal.go and slow.go serve the search for a reported failure. Only that search may make an operation slower than a test's limit.
 package search

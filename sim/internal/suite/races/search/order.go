@@ -93,7 +93,7 @@ func (s *suiteSearch) hasUntriedTrials() bool {
 // roundsLeft returns races.SuiteReport.RoundsLeft. Rounds are dealt ahead of their runs, so some trials may be dealt and untried.
 func roundsLeft(s *suiteSearch) int {
 	left := s.rounds.left()
-	if s.hasUntriedTrials() && s.options.Shards == 0 {
+	if s.hasUntriedTrials() && !s.options.dividesRounds() {
 		left += s.rounds.dealt - s.Rounds
 	}
 	return left

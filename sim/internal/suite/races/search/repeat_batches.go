@@ -64,11 +64,13 @@ func (p *repeater) batchesOfTurn(yield func(batch) bool) {
 	if p.isChecked {
 		collector.size = p.size
 	}
-	isCheckDue := func() bool { return s.rounds.requests.IsShortlistDue(s.rounds.dealt) || p.isCheckDue(s.rounds.dealt) }
+	isCheckDue := func() bool {
+		return s.rounds.requests.IsShortlistDue(s.rounds.position()) || p.isCheckDue(s.rounds.dealt)
+	}
 	for processes := 0; processes < s.roundsPerTurn && s.hasBudget() && !isCheckDue(); {
 		r := s.rounds.next()
 		r = p.withRivals(r)
-		if s.options.Shards > 0 && (r.Number-1)%s.options.Shards != s.options.Shard-1 {
+		if s.options.dividesRounds() && (r.Number-1)%s.options.Shards != s.options.Shard-1 {
 			continue
 		}
 		for _, due := range collector.add(r) {

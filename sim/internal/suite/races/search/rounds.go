@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/memory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -21,9 +22,13 @@ type rounds struct {
 	planners map[races.KindName]planning.Planner
 	// requests is the planner of every round that no other kind takes.
 	requests *request.RequestPlanner
-	// dealt counts the rounds, and dealtOf those of each kind. lastWithTrials is the number of the last one that had any trial.
+	// dealt counts the rounds, and dealtOf those of each kind. lastWithTrials is dealt at the last one that had any trial.
 	dealt, lastWithTrials int
 	dealtOf               map[races.KindName]int
+	// earlier counts the rounds of the searches that this one continues.
+	earlier int
+	// later holds the trials that the planners get when they have dealt all others, in the order in which they are due.
+	later []memory.Cohort
 	// hasOneTest reports that only one test is searched, apart from the Go tests around it.
 	hasOneTest bool
 	// company, if set, returns other tests for a round to run, or nil.
@@ -43,9 +48,33 @@ func newRounds(of *planning.SearchedSuite) *rounds {
 	return all
 }
 
+// position returns the number of the last round that was dealt.
+func (all *rounds) position() int { return all.earlier + all.dealt }
+
+// follow makes the planners deal only the trials of some cohorts, and one cohort after the other.
+func (all *rounds) follow(cohorts []memory.Cohort) {
+	all.offer(nil)
+	all.later = cohorts
+	all.advanceCohorts()
+}
+
+func (all *rounds) advanceCohorts() {
+	for len(all.later) > 0 && all.kindsThat(planning.Planner.HasTrials) == nil {
+		all.offer(all.later[0])
+		all.later = all.later[1:]
+	}
+}
+
+func (all *rounds) offer(due memory.Cohort) {
+	for _, p := range all.planners {
+		p.Offer(due.Has)
+	}
+}
+
 func (all *rounds) next() planning.SearchRound {
+	all.advanceCohorts()
 	all.dealt++
-	r := planning.SearchRound{Number: all.dealt, Seed: all.Seed, Kind: races.OfRequests, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string]int{}}
+	r := planning.SearchRound{Number: all.position(), Seed: all.Seed, Kind: races.OfRequests, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string][]planning.TrialKey{}}
 	r.Plan.Tests = all.tests
 	r.Company = all.companyOf(r.Number)
 	if r.Company == nil {
@@ -54,10 +83,10 @@ func (all *rounds) next() planning.SearchRound {
 	r = all.planners[r.Kind].Fill(r)
 	all.dealtOf[r.Kind]++
 	if len(r.Covers) > 0 {
-		all.lastWithTrials = r.Number
+		all.lastWithTrials = all.dealt
 	}
 	if len(r.Covers) > 0 && !aimsAtTimes(r) && all.reseedsTrials(r.Number) {
-		r.Seed = all.Seed + uint64(r.Number)
+		r.Seed = all.Seed + all.DrawOf(r)
 	}
 	return r
 }
@@ -96,22 +125,22 @@ func (all *rounds) rest(of planning.SearchRound, order [][]string) planning.Sear
 	rules := of.Plan.Rules
 	stalls := of.Plan.Stalls
 	faults := maps.Clone(of.Plan.Faults)
-	maps.DeleteFunc(faults, func(name string, _ fault.Schedule) bool { return of.Covers[name] == 0 })
+	maps.DeleteFunc(faults, func(name string, _ fault.Schedule) bool { return of.Covers[name] == nil })
 	of.Plan = &suite.FaultPlan{Rules: map[string]suite.Rule{}, Faults: faults}
 	of.IsRest = true
 	if stalls != nil {
 		of.Plan.Stalls = maps.Clone(stalls)
-		maps.DeleteFunc(of.Plan.Stalls, func(name string, _ wire.StallPlan) bool { return of.Covers[name] == 0 })
+		maps.DeleteFunc(of.Plan.Stalls, func(name string, _ wire.StallPlan) bool { return of.Covers[name] == nil })
 	}
 	isListed := map[*planning.TestUnit]bool{}
 	for _, s := range all.Tests {
-		if slices.ContainsFunc(append(runquery.GroupOf(s.Name, order), s.Name), func(name string) bool { return of.Covers[name] > 0 }) {
+		if slices.ContainsFunc(append(runquery.GroupOf(s.Name, order), s.Name), func(name string) bool { return of.Covers[name] != nil }) {
 			of.Plan.Tests = append(append(of.Plan.Tests, s.Parents...), s.Name)
 		}
-		if of.Covers[s.Name] > 0 {
+		if of.Covers[s.Name] != nil {
 			of.Plan.Rules[s.Name] = rules[s.Name]
 		}
-		if u := all.Units[s.Name]; u != nil && of.Covers[s.Name] > 0 && !isListed[u] {
+		if u := all.Units[s.Name]; u != nil && of.Covers[s.Name] != nil && !isListed[u] {
 			isListed[u] = true
 			of.Plan.Tests = append(of.Plan.Tests, u.Tests...)
 		}

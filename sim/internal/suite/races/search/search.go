@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/memory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -23,8 +25,13 @@ type Options struct {
 	Jobs int
 	// Budget is the number of rounds for each suite, in all shards together. With 0, only the context ends the search.
 	Budget int
-	// Shard, from 1 to Shards, selects a part of the rounds. Both are 0 for all rounds.
+	// Shard, from 1 to Shards, selects a part of the rounds, or with Memories a part of the trials. Both are 0 for all.
 	Shard, Shards int
+	// Memories holds what earlier searches of each suite have tried, and gains what this one tries. It is nil for a search
+	// that must be repeatable.
+	Memories map[*suite.BuiltSuite]*memory.SearchMemory
+	// Deadline, if set, is when the context ends. A test that takes half of the time until then is set aside.
+	Deadline time.Time
 	// Probes adds the probes. The planned ones run before the planned trials.
 	Probes bool
 	// Goal, if set, replaces the filters of the suite.
@@ -33,12 +40,17 @@ type Options struct {
 	Found func(*suite.BuiltSuite, *races.Race)
 }
 
+func (o Options) dividesRounds() bool { return o.Shards > 0 && o.Memories == nil }
+
 // Run searches suites side by side, and returns a report for each. ctx carries the stages of package stop.
 func Run(ctx context.Context, suites []*suite.BuiltSuite, o Options) ([]*races.SuiteReport, error) {
 	var searches []*suiteSearch
 	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
 		for _, s := range suites {
 			one := newSearch(s, o)
+			if m := o.Memories[s]; m != nil {
+				one.beginRecall(m)
+			}
 			searches = append(searches, one)
 			if len(suites) > 1 {
 				one.roundsPerTurn = sharedRoundsPerTurn
@@ -84,6 +96,8 @@ type suiteSearch struct {
 	isInReference map[string]bool
 	// missing holds the capabilities that the search runs without.
 	missing capability.MissingSet
+	// recall is nil in a search without a memory.
+	recall *recall
 	backlog
 }
 
@@ -111,7 +125,7 @@ func (s *suiteSearch) explore(t *loop.T) {
 	}
 	for !t.Stopped() && s.hasBudget() {
 		t.Reorder(loop.SuiteRound.InTurn(s.cost))
-		if s.rounds.requests.IsShortlistDue(s.rounds.dealt) {
+		if s.rounds.requests.IsShortlistDue(s.rounds.position()) {
 			s.rounds.requests.CheckShortlist(t, s.runner)
 		}
 		if s.repeater.isCheckDue(s.rounds.dealt) {
@@ -154,7 +168,9 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	if !r.HasVerdict() {
 		s.runner.AccountFor(r)
 		s.NoVerdict = "the run without faults got stuck: " + r.Detail
-		if r.Ending == suite.Abandoned {
+		if r.SlowTest != "" {
+			s.NoVerdict = "the run without faults is too slow: " + r.Detail + "; give --for more time"
+		} else if r.Ending == suite.Abandoned {
 			s.NoVerdict = "the run without faults has no verdict: " + r.Detail
 		}
 		return false
@@ -197,6 +213,10 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		return s.rounds.IsSearched(g.TestName())
 	}
 	checkUnits(t, s)
+	if s.recall != nil {
+		s.replayKnownRaces(t, r)
+		s.rounds.follow(s.recall.cohorts())
+	}
 	if s.options.Probes {
 		spawnProbes(t, s, r)
 	}
@@ -214,6 +234,10 @@ func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.Te
 	if lack := r.LackOf(test.Test); lack != "" {
 		broken.FollowsLack = true
 		broken.Reason = cmp.Or(broken.Reason, lack) + "; " + r.RemedyFor(test.Test, s.Suite.NoCluster)
+	}
+	if len(s.TooSlow) > 0 && !broken.FollowsLack {
+		broken.FollowsLack = true
+		broken.Reason = fmt.Sprintf("it may build on %q, which was set aside", s.TooSlow[0].Name)
 	}
 	if test.Kind != wire.SuiteNode && !test.HasSpecs && !broken.FollowsLack && len(s.Broken) < maxUnprovoked {
 		found := newSuspect(s.referenceRound(), r, test, len(s.Broken) > 0)
@@ -272,8 +296,11 @@ func (s *suiteSearch) planTrials(test *suite.TestRun, r *suite.SuiteResult) (has
 	for name, planner := range s.rounds.planners {
 		trials, canVary := planner.Add(test, r)
 		count := s.Trials[name]
-		count.Planned += trials
+		count.Planned += len(trials)
 		s.Trials[name] = count
+		if s.recall != nil {
+			s.recall.plan(trials, s.options)
+		}
 		if s.variedBy[name] == nil {
 			s.variedBy[name] = map[string]bool{}
 		}
@@ -294,7 +321,7 @@ func (s *suiteSearch) reference(t *loop.T) *suite.SuiteResult {
 	run := func(tests []string) *suite.SuiteResult {
 		s.rounds.tests = tests
 		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
-		return s.runner.One(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: settings, KeepsPassed: true}))
+		return s.withoutSlowTests(t, suite.FaultPlan{SearchSettings: settings, KeepsPassed: true})
 	}
 	g := s.options.Goal
 	if g == nil {
@@ -334,7 +361,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		if !failsUnvaried && !slices.Contains(s.Searched, test.Name) {
 			s.Searched = append(s.Searched, test.Name)
 		}
-		s.countTrials(of.Kind, of.Covers[test.Name])
+		s.countTrials(of, test, r)
 		delete(of.Covers, test.Name)
 		if test.Failure != nil {
 			found := newSuspect(of, r, test, followsFailure)
@@ -367,12 +394,24 @@ func (s *suiteSearch) dependsOnParent(test *suite.TestRun) bool {
 	return s.isUnvaried[test.Name] || isNew && slices.ContainsFunc(test.Parents, s.rounds.IsSearched)
 }
 
-func (s *suiteSearch) countTrials(kind races.KindName, tried int) {
-	if tried > 0 {
-		count := s.Trials[kind]
-		count.Tried += tried
-		s.Trials[kind] = count
+// countTrials counts the trials that a test has had in r, the run of a round.
+func (s *suiteSearch) countTrials(of planning.SearchRound, test *suite.TestRun, r *suite.SuiteResult) {
+	tried := of.Covers[test.Name]
+	if tried == nil {
+		return
 	}
+	count := s.Trials[of.Kind]
+	count.Tried += len(tried)
+	s.Trials[of.Kind] = count
+	if s.recall != nil {
+		s.recall.noteTrials(tried, test, r, s.mayFailForOthers)
+	}
+}
+
+// mayFailForOthers reports whether the failure of a test may come from the trial of any other, because it has no trial of its
+// own: a set-up, a clean-up or an unvaried subtest.
+func (s *suiteSearch) mayFailForOthers(test *suite.TestRun) bool {
+	return !s.rounds.IsSearched(test.Name) && !s.knowledge.IsBroken[test.Test]
 }
 
 // conclude completes the report when all tasks have ended.
@@ -389,6 +428,9 @@ func (s *suiteSearch) conclude() *races.SuiteReport {
 	s.accountForMissing()
 	if s.options.Goal == nil { // another failure at the same line must not displace the reported one
 		listOnce(&s.SuiteReport)
+	}
+	if s.recall != nil {
+		s.concludeRecall()
 	}
 	s.Suite = s.given
 	return &s.SuiteReport

@@ -23,13 +23,22 @@ func listUnsettled(s *suiteSearch) {
 		if hasExcuse && !s.meetsGoal(left) {
 			continue
 		}
-		f := races.FailedOf(left.Test, "")
-		if len(s.Kubernetes) > 0 { // the reference run has ended
-			f.Race = unfinishedRace(s, f.Test, &f.Failure, left.Schedule)
-			f.Race.ID = ids.OfMistake("suite unsettled", s.Suite.Package(), fmt.Sprint(races.SiteOf(f.Test, &f.Failure), f.NeedsError))
-		}
-		s.Unsettled = races.WithFailed(s.Unsettled, f)
+		s.Unsettled = races.WithFailed(s.Unsettled, withReplay(s, "suite unsettled", races.FailedOf(left.Test, ""), left.Schedule))
 	}
+}
+
+// excuse lists a failure that is no finding, with the schedule that repeats it, so that the user can judge the excuse.
+func excuse(s *suiteSearch, f races.Failed, schedule races.Schedule) {
+	s.Excused = races.WithFailed(s.Excused, withReplay(s, "suite excused", f, schedule))
+}
+
+// withReplay gives a failure a race with a provisional ID of some class, if the reference run has ended.
+func withReplay(s *suiteSearch, class string, f races.Failed, schedule races.Schedule) races.Failed {
+	if len(s.Kubernetes) > 0 {
+		f.Race = unfinishedRace(s, f.Test, &f.Failure, schedule)
+		f.Race.ID = ids.OfMistake(class, s.Suite.Package(), fmt.Sprint(races.SiteOf(f.Test, &f.Failure), f.NeedsError))
+	}
+	return f
 }
 
 // withoutRepeats adds the suspects with a known culprit to their races, and returns the other suspects.

@@ -1,6 +1,8 @@
 package search
 
 import (
+	"maps"
+
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
@@ -14,8 +16,9 @@ func (s *suiteSearch) charge(kind races.KindName, r *suite.SuiteResult) {
 	s.Yields[kind] = yield
 }
 
-// countYields credits each finding to the kind of its smallest schedule.
+// countYields credits each finding to the kind of its smallest schedule, and adds the runs that belong to no kind.
 func (s *suiteSearch) countYields() {
+	maps.Copy(s.Yields, s.runner.Spent())
 	for _, race := range s.Races {
 		kind := kinds.Of(race.Schedule).Name()
 		if race.Schedule.Probe != nil {

@@ -15,12 +15,6 @@ import (
 //go:linkname runningFunctions runtime.vmreplaySample
 var runningFunctions func(pcs []uintptr, functions []string) []string
 
-// These are in real time. Most suites end before their first sample.
-const (
-	firstSample    = 10 * time.Second
-	sampleInterval = 200 * time.Millisecond
-)
-
 // A Sampler writes wire.BinarySettings.SampleFile from outside the bubble. A sample takes no lock and allocates nothing,
 // because a test can count allocations.
 type Sampler struct {
@@ -36,14 +30,14 @@ type Sampler struct {
 	line      [4096]byte
 }
 
-// NewSampler must be called outside the bubble.
-func NewSampler(path string) *Sampler {
+// NewSampler must be called outside the bubble. The first sample is due after some real time.
+func NewSampler(path string, first time.Duration) *Sampler {
 	s := &Sampler{module: stacks.OwnModule()}
 	s.test.Store(new(string))
 	descriptor, err := syscall.Open(path, syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CLOEXEC, 0)
 	if err == nil { // no verdict depends on samples
 		s.descriptor = descriptor
-		s.timer = time.NewTimer(firstSample)
+		s.timer = time.NewTimer(first)
 		s.due = s.timer.C
 	}
 	return s
@@ -65,7 +59,7 @@ func (s *Sampler) take() {
 	}
 	line[len(line)-1] = '\n'
 	_, _ = syscall.Write(s.descriptor, line) // the reader skips a line that is cut off
-	s.timer.Reset(sampleInterval)
+	s.timer.Reset(wire.SampleInterval)
 }
 
 // busyCall reduces a stack, which begins with its innermost function, to the two functions of wire.SampleFormat.

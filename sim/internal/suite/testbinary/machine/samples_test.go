@@ -7,6 +7,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -30,7 +31,7 @@ func TestASampleAllocatesNothing(t *testing.T) {
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := NewSampler(path)
+	s := NewSampler(path, time.Hour)
 	defer syscall.Close(s.descriptor)
 	s.module = "m"
 	stack := []string{"rsa.GenerateKey", "m.renew"}

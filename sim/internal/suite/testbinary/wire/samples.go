@@ -1,5 +1,10 @@
 package wire
 
+import "time"
+
+// SampleInterval is the least real time between two samples.
+const SampleInterval = 200 * time.Millisecond
+
 // SampleFormat is a line of BinarySettings.SampleFile. Its three strings are:
 //   - the test that has begun last, or "" before the first;
 //   - the innermost function of the user's module on the stack that is running, or "";

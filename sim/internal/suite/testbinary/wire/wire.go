@@ -45,6 +45,8 @@ type BinarySettings struct {
 	MapOrderPerInstant bool
 	// SampleFile, if set, is a file to which the binary appends what it spends its real time on: see SampleFormat.
 	SampleFile string
+	// FirstSample is the real time before the first of those samples.
+	FirstSample time.Duration
 	// NoFastPaths makes rsa.GenerateKey search for primes, and go-openapi copy schemas through JSON, as older saved races need.
 	NoFastPaths bool
 	// Seed is the seed of the run.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -12,21 +13,32 @@ import (
 // A clockPlanner implements planning.Planner for the faults of the clock.
 type clockPlanner struct {
 	searched *planning.SearchedSuite
-	// untried holds the trials of each test that have not been dealt, the most promising first.
-	untried map[string][]clockTrial
+	// untried holds the trials of each test that have not been dealt, the most promising first, apart from those in held.
+	untried, held map[string][]clockTrial
 	// hasDay holds the lines after which some trial ends a day.
 	hasDay map[wire.StackLine]bool
 }
 
 func newClockPlanner(of *planning.SearchedSuite) *clockPlanner {
-	return &clockPlanner{searched: of, untried: map[string][]clockTrial{}, hasDay: map[wire.StackLine]bool{}}
+	return &clockPlanner{searched: of, untried: map[string][]clockTrial{}, held: map[string][]clockTrial{}, hasDay: map[wire.StackLine]bool{}}
 }
 
 // Add implements planning.Planner.
-func (p *clockPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (int, bool) {
+func (p *clockPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) ([]planning.TrialKey, bool) {
 	trials := clockTrialsOf(test, p.hasDay)
+	keyOf := planning.KeyMaker(races.OfClock, test.Name)
+	for i, t := range trials {
+		trials[i].TrialKey = keyOf(t.faults[0].ClockPoint.String())
+	}
 	p.untried[test.Name] = trials
-	return len(trials), len(trials) > 0
+	return planning.KeysOf(trials...), len(trials) > 0
+}
+
+// Offer implements planning.Planner.
+func (p *clockPlanner) Offer(isDue func(planning.TrialKey) bool) {
+	for name := range p.untried {
+		p.untried[name], p.held[name] = planning.Divide(isDue, p.untried[name], p.held[name])
+	}
 }
 
 func (p *clockPlanner) hasTrialsFor(s *planning.SearchedTest) bool { return len(p.untried[s.Name]) > 0 }
@@ -68,14 +80,14 @@ func (p *clockPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	hasDay := false
 	for _, s := range p.searched.Narrow(&r, p.hasTrialsFor) {
 		trials := p.untried[s.Name]
-		isInParentsTrial := slices.ContainsFunc(s.Parents, func(parent string) bool { return r.Covers[parent] > 0 })
+		isInParentsTrial := slices.ContainsFunc(s.Parents, func(parent string) bool { return r.Covers[parent] != nil })
 		i := slices.IndexFunc(trials, func(t clockTrial) bool { return !hasDay || !t.endsDay() })
 		if isInParentsTrial || i < 0 {
 			continue
 		}
 		hasDay = hasDay || trials[i].endsDay()
 		r.Plan.Faults[s.Name] = trials[i].schedule()
-		r.Covers[s.Name] = 1
+		r.Covers[s.Name] = planning.KeysOf(trials[i])
 		p.untried[s.Name] = slices.Delete(trials, i, i+1)
 	}
 	return r

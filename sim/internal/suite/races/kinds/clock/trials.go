@@ -7,12 +7,14 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A clockTrial is what one round does to the clock of one test: one boundary, or some equal readings.
 type clockTrial struct {
+	planning.TrialKey
 	faults []wire.ClockFault
 	// rank puts the trials that find most before the others.
 	rank int

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
@@ -22,7 +23,8 @@ type RequestPlanner struct {
 // A plannedTest is a surveyed test with the trials that have not been dealt.
 type plannedTest struct {
 	*survey
-	untried []trial
+	// held are those among them that Offer has held back, and untried the others.
+	untried, held []trial
 }
 
 func newRequestPlanner(of *planning.SearchedSuite) *RequestPlanner {
@@ -30,11 +32,28 @@ func newRequestPlanner(of *planning.SearchedSuite) *RequestPlanner {
 }
 
 // Add implements planning.Planner. In a suite with a cluster, even a test without requests may depend on another seed.
-func (p *RequestPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) (int, bool) {
+func (p *RequestPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([]planning.TrialKey, bool) {
 	s := surveyOf(test, p.searched.MayFailWrites)
-	planned := &plannedTest{survey: s, untried: s.trials()}
-	p.tests[test.Name] = planned
-	return len(planned.untried), reference.Operations > 0
+	trials := s.trials()
+	keyOf := planning.KeyMaker(races.OfRequests, test.Name)
+	for i, t := range trials {
+		trials[i].TrialKey = keyOf(t.name)
+	}
+	p.tests[test.Name] = &plannedTest{survey: s, untried: trials}
+	return planning.KeysOf(trials...), reference.Operations > 0
+}
+
+// Offer implements planning.Planner. Another search has covered the places of the trials that are held back. A shortlist
+// would lack the tests that get trials again.
+func (p *RequestPlanner) Offer(isDue func(planning.TrialKey) bool) {
+	clear(p.uses)
+	for _, test := range p.tests {
+		test.untried, test.held = planning.Divide(isDue, test.untried, test.held)
+		for _, t := range test.held {
+			p.uses[t.place]++
+		}
+	}
+	p.shortlist.restart()
 }
 
 func (p *RequestPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
@@ -77,10 +96,11 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		switch test := p.tests[s.Name]; {
 		case isChance:
 		case len(test.untried) > 0 && r.Company == nil:
-			r.Plan.Rules[s.Name] = p.deal(test).rule
-			r.Covers[s.Name] = 1
+			next := p.deal(test)
+			r.Plan.Rules[s.Name] = next.rule
+			r.Covers[s.Name] = planning.KeysOf(next)
 		default:
-			r.Plan.Rules[s.Name] = test.randomRule(rand.New(rand.NewPCG(all.Seed+uint64(i)<<32, uint64(r.Number))))
+			r.Plan.Rules[s.Name] = test.randomRule(rand.New(rand.NewPCG(all.Seed+uint64(i)<<32, all.DrawOf(r))))
 		}
 	}
 	p.advanceShortlist()
@@ -89,8 +109,8 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	if r.Company != nil {
 		r.Plan.Tests = r.Company
 	} else if len(r.Covers) == 0 {
-		r.Seed = all.Seed + uint64(r.Number)
-		r.Plan.Goroutines = uint64(r.Number)
+		r.Seed = all.Seed + all.DrawOf(r)
+		r.Plan.Goroutines = all.DrawOf(r)
 	}
 	return r
 }

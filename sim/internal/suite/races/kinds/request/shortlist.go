@@ -45,6 +45,11 @@ func (p *RequestPlanner) AllowShortlists(reference *suite.SuiteResult) {
 	p.shortlist = shortlist{units: planning.UnitsOf(reference, operationsOf), wholeCost: cost, checkedCost: cost}
 }
 
+// restart returns to all tests.
+func (list *shortlist) restart() {
+	*list = shortlist{units: list.units, wholeCost: list.wholeCost, checkedCost: list.wholeCost}
+}
+
 // unfinished returns the units that have trials left, and the cost of their run.
 func (p *RequestPlanner) unfinished() (units []*planning.TestUnit, cost int) {
 	units = planning.UnitsFor(p.searched.TestsThat(p.hasTrialsFor), p.shortlist.units)

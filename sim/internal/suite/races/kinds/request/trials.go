@@ -14,8 +14,9 @@ import (
 
 // A trial is what one round does to one test.
 type trial struct {
-	// place says what the trial covers. Other tests may have trials of the same place.
-	place string
+	planning.TrialKey
+	// place says what the trial covers. Other tests may have trials of the same place. name is the place without its lines.
+	place, name string
 	// rank puts the trials that find most before the others.
 	rank int
 	// rule may have state, so a trial runs once.
@@ -60,73 +61,84 @@ func surveyOf(t *suite.TestRun, withErrors bool) *survey {
 }
 
 // trials returns the trials that cover each place of a test once.
-func (s *survey) trials() (all []trial) {
-	seen := map[string]bool{}
-	add := func(rank int, place string, rules ...suite.Rule) {
-		if !seen[place] {
-			seen[place] = true
-			all = append(all, trial{place: place, rank: rank, rule: s.Restrain(runquery.Either(rules...))})
-		}
-	}
-	s.varySpeeds(add)
-	s.delayRecorder(add)
-	s.failWrites(add)
-	s.delayEach(add)
-	s.reverseWrites(add)
-	return all
+func (s *survey) trials() []trial {
+	all := &trialList{limits: s.FaultLimits, hasPlace: map[string]bool{}}
+	s.varySpeeds(all)
+	s.delayRecorder(all)
+	s.failWrites(all)
+	s.delayEach(all)
+	s.reverseWrites(all)
+	return all.trials
 }
 
-type addTrial func(rank int, place string, rules ...suite.Rule)
+// A trialList collects the first trial of each place.
+type trialList struct {
+	limits   planning.FaultLimits
+	trials   []trial
+	hasPlace map[string]bool
+}
+
+// add is for a place that names no line.
+func (all *trialList) add(rank int, place string, rules ...suite.Rule) {
+	all.addAtLine(rank, place, place, rules...)
+}
+
+func (all *trialList) addAtLine(rank int, name, place string, rules ...suite.Rule) {
+	if !all.hasPlace[place] {
+		all.hasPlace[place] = true
+		all.trials = append(all.trials, trial{place: place, name: name, rank: rank, rule: all.limits.Restrain(runquery.Either(rules...))})
+	}
+}
 
 func (s *survey) has(m runquery.OperationMatcher) bool { return slices.ContainsFunc(s.operations, m) }
 
 // varySpeeds makes the test or the controllers slower as a whole.
-func (s *survey) varySpeeds(add addTrial) {
+func (s *survey) varySpeeds(all *trialList) {
 	if s.has(runquery.IsControllerWrite) {
-		add(rankBroad, "slow controller", runquery.Late(runquery.IsControllerWrite, s.Long))
-		add(rankPlace, "slightly slow controller", runquery.Late(runquery.IsControllerWrite, s.Short), runquery.Late(runquery.IsEvent, s.Short))
-		add(rankPlace, "events overtake replies", runquery.AnsweredLate(runquery.IsControllerWrite, s.Short))
+		all.add(rankBroad, "slow controller", runquery.Late(runquery.IsControllerWrite, s.Long))
+		all.add(rankPlace, "slightly slow controller", runquery.Late(runquery.IsControllerWrite, s.Short), runquery.Late(runquery.IsEvent, s.Short))
+		all.add(rankPlace, "events overtake replies", runquery.AnsweredLate(runquery.IsControllerWrite, s.Short))
 	}
 	if s.has(runquery.IsTestWrite) {
-		add(rankBroad, "fast controller", runquery.AnsweredLate(runquery.IsTestWrite, s.Long))
-		add(rankPlace, "slow test", runquery.Late(runquery.ByTest, s.Short))
+		all.add(rankBroad, "fast controller", runquery.AnsweredLate(runquery.IsTestWrite, s.Long))
+		all.add(rankPlace, "slow test", runquery.Late(runquery.ByTest, s.Short))
 	}
 	if s.has(runquery.IsTestUpdate) && s.has(runquery.IsControllerWrite) { // a controller writes between the test's read and its update
-		add(rankBroad, "late updates of the test", runquery.Late(runquery.IsTestUpdate, s.Long), runquery.Late(runquery.IsControllerWrite, s.Short))
+		all.add(rankBroad, "late updates of the test", runquery.Late(runquery.IsTestUpdate, s.Long), runquery.Late(runquery.IsControllerWrite, s.Short))
 	}
 }
 
 // delayRecorder delays only the Events, if the test reads any. A recorder writes them in the background, so an Event may
 // come well after the status that it announces.
-func (s *survey) delayRecorder(add addTrial) {
+func (s *survey) delayRecorder(all *trialList) {
 	readsEvents := func(o *suite.Operation) bool { return runquery.IsTestRead(o) && o.Point.Kind == "Event" }
 	recordsEvent := func(o *suite.Operation) bool { return runquery.IsControllerWrite(o) && o.Point.Kind == "Event" }
 	if s.has(readsEvents) && s.has(recordsEvent) {
-		add(rankBroad, "slow recorder", runquery.Late(recordsEvent, s.Long))
+		all.add(rankBroad, "slow recorder", runquery.Late(recordsEvent, s.Long))
 	}
 }
 
 // delayEach delays one watch, or the operations of one name.
-func (s *survey) delayEach(add addTrial) {
+func (s *survey) delayEach(all *trialList) {
 	isReadByTest := func(o *suite.Operation) bool { return o.ByTest() && !o.IsWrite() }
 	for _, o := range s.operations {
 		kind, name := o.Point.Kind, o.Point.Name()
 		switch {
 		case o.Point.Object == suite.Leftover || isReadByTest(o):
 		case o.IsEvent():
-			add(rankBroad, "stale cache of "+kind, runquery.Late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.Long))
-			add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
+			all.add(rankBroad, "stale cache of "+kind, runquery.Late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.Long))
+			all.add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
 		case o.ByTest():
-			add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
+			all.add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
 		default:
-			add(rankPlace, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
+			all.add(rankPlace, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
 		}
 		if !runquery.IsControllerWrite(o) || o.Point.Object == suite.Leftover || state.IsHeartbeat(o.Object, nil) {
 			continue
 		}
-		add(rankSecond, "late reply to "+name, runquery.AnsweredLate(runquery.Named(o.Point), s.Long))
+		all.add(rankSecond, "late reply to "+name, runquery.AnsweredLate(runquery.Named(o.Point), s.Long))
 		if updatesKind := func(o *suite.Operation) bool { return runquery.IsTestUpdate(o) && o.Point.Kind == kind }; s.has(updatesKind) {
-			add(rankPlace, "conflict with "+name, runquery.Late(runquery.Named(o.Point), s.Long), runquery.Late(updatesKind, s.Long+s.Short))
+			all.add(rankPlace, "conflict with "+name, runquery.Late(runquery.Named(o.Point), s.Long), runquery.Late(updatesKind, s.Long+s.Short))
 		}
 	}
 }
@@ -137,7 +149,7 @@ var refusal = engine.Fault{Effect: fault.Status(http.StatusInternalServerError)}
 const maxFailedWrites = 5
 
 // failWrites fails the controllers' writes: first one attempt at every line together, and then each line in other ways.
-func (s *survey) failWrites(add addTrial) {
+func (s *survey) failWrites(all *trialList) {
 	var lines []string
 	writes := map[string][]*suite.Operation{}
 	for _, o := range s.failable {
@@ -148,15 +160,17 @@ func (s *survey) failWrites(add addTrial) {
 		}
 	}
 	for some := range slices.Chunk(lines, maxFailedWrites) {
-		add(rankBroad, "first attempts up to "+some[len(some)-1], firstAttempts(some).Gets(refusal))
+		all.addAtLine(rankBroad, "first attempts", "first attempts up to "+some[len(some)-1], firstAttempts(some).Gets(refusal))
 	}
 	for _, line := range lines {
 		last := writes[line][len(writes[line])-1] // an earlier failure is often repaired by an unrelated event
+		action := last.Point.Action()
 		for i, f := range errorsAt(last) {
-			add(min(rankPlace+i, rankSecond), line+" "+f.Effect.(fault.Effect).Text(), runquery.At(last.Point).Gets(f))
+			effect := f.Effect.(fault.Effect).Text()
+			all.addAtLine(min(rankPlace+i, rankSecond), action+" "+effect, line+" "+effect, runquery.At(last.Point).Gets(f))
 		}
 		// The back-off after an outage is about as long as the outage.
-		add(rankSecond, "outage of "+line, runquery.During(func(o *suite.Operation) bool { return o.MayFail() && runquery.LineOf(o) == line }, s.Long/2).Gets(refusal))
+		all.addAtLine(rankSecond, "outage of "+action, "outage of "+line, runquery.During(func(o *suite.Operation) bool { return o.MayFail() && runquery.LineOf(o) == line }, s.Long/2).Gets(refusal))
 	}
 }
 

@@ -43,18 +43,19 @@ func objectConflictsOf(all []*suite.Operation) (conflicts []objectConflict) {
 
 // reverseWrites aims at each pair of lines whose writes conflict. The trials that delay all writes of one name cannot:
 // they move both writes, or they make the test fail at an earlier step.
-func (s *survey) reverseWrites(add addTrial) {
+func (s *survey) reverseWrites(all *trialList) {
 	for _, c := range s.conflicts {
 		delay := max(s.Long, runquery.Rounded(c.gap+s.Short))
 		if delay+s.Short > s.Allowance {
 			continue
 		}
+		name := c.first.Name() + " against " + c.second.Name()
 		held := runquery.Late(runquery.At(c.first), delay)
 		if !c.isOfTest {
-			add(rankPlace, c.place, held)
+			all.addAtLine(rankPlace, name, c.place, held)
 			continue
 		}
 		// The write lands after the test has read the object, and before the test's own write.
-		add(rankBroad, c.place, held, runquery.Late(runquery.At(c.second), delay+s.Short))
+		all.addAtLine(rankBroad, name, c.place, held, runquery.Late(runquery.At(c.second), delay+s.Short))
 	}
 }

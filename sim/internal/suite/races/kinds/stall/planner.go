@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -44,13 +45,27 @@ func newStallPlanner(of *planning.SearchedSuite) *stallPlanner {
 }
 
 // Add implements planning.Planner.
-func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) (int, bool) {
+func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([]planning.TrialKey, bool) {
 	s := stallSurveyOf(test, reference)
 	if s == nil {
-		return 0, false
+		return nil, false
+	}
+	keyOf := planning.KeyMaker(races.OfStalls, test.Name)
+	for i, t := range s.untried {
+		s.untried[i].TrialKey = keyOf(t.name())
 	}
 	p.surveys[test.Name] = s
-	return len(s.untried), true
+	return planning.KeysOf(s.untried...), true
+}
+
+// Offer implements planning.Planner. Another search has covered the aims of the trials that are held back.
+func (p *stallPlanner) Offer(isDue func(planning.TrialKey) bool) {
+	clear(p.uses)
+	clear(p.tests)
+	for _, s := range p.surveys {
+		s.untried, s.held = planning.Divide(isDue, s.untried, s.held)
+		p.countUses(s.held)
+	}
 }
 
 func (p *stallPlanner) canStall(s *planning.SearchedTest) bool { return p.surveys[s.Name] != nil }
@@ -105,7 +120,8 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	if isRandom {
 		wanted = p.canStall
 	}
-	random := rand.New(rand.NewPCG(p.searched.Seed, uint64(r.Number)))
+	draw := p.searched.DrawOf(r)
+	random := rand.New(rand.NewPCG(p.searched.Seed, draw))
 	stalled := p.searched.Narrow(&r, wanted)
 	if p.dealt%2 == 1 {
 		stalled = fewParallel(stalled, random)
@@ -117,11 +133,11 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		}
 		pack := p.deal(p.surveys[s.Name])
 		r.Plan.Stalls[s.Name] = planOf(pack)
-		r.Covers[s.Name] = len(pack)
+		r.Covers[s.Name] = planning.KeysOf(pack...)
 	}
 	if isRandom { // the seed decides each select
-		r.Seed += uint64(r.Number)
-		r.Plan.Goroutines = uint64(r.Number * random.IntN(2))
+		r.Seed += draw
+		r.Plan.Goroutines = draw * uint64(random.IntN(2))
 	}
 	return r
 }
@@ -134,11 +150,15 @@ func (p *stallPlanner) deal(s *stallSurvey) (pack []stallTrial) {
 	}
 	slices.SortStableFunc(s.untried, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
 	pack, s.untried = s.nextPack(s.untried)
-	for _, t := range pack {
+	p.countUses(pack)
+	return pack
+}
+
+func (p *stallPlanner) countUses(trials []stallTrial) {
+	for _, t := range trials {
 		p.uses[t.aim.line]++
 		p.tests[t.aim]++
 	}
-	return pack
 }
 
 // nextPack divides trials into the first ones that fit into one round, and the others.

@@ -47,7 +47,7 @@ func plannerOf(test *suite.TestRun) *stallPlanner {
 }
 
 func nextStalls(p *stallPlanner) []wire.PlannedStall {
-	r := p.Fill(planning.SearchRound{Number: p.dealt + 1, Plan: &suite.FaultPlan{}, Covers: map[string]int{}})
+	r := p.Fill(planning.SearchRound{Number: p.dealt + 1, Plan: &suite.FaultPlan{}, Covers: map[string][]planning.TrialKey{}})
 	return r.Plan.Stalls["TestA"].Stalls
 }
 

@@ -1,6 +1,7 @@
 package stall
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 
 // A stallTrial is one stall that a round gives to one test, usually together with others.
 type stallTrial struct {
+	planning.TrialKey
 	wire.PlannedStall
 	// partner, if set, holds the rival until the stall has ended, so that the stalled goroutine comes between two of its steps.
 	partner wire.PlannedStall
@@ -28,6 +30,11 @@ type stallTrial struct {
 
 const noRival = -1
 
+// name is the trial's aim with functions in place of lines.
+func (t stallTrial) name() string {
+	return fmt.Sprint(t.Name, " against ", t.aim.rival.Function, " ", t.aim.visit, t.aim.length, t.aim.hasPartner)
+}
+
 // A stallAim is what a trial covers. A test has one trial for each aim, and other tests may have the same aims.
 type stallAim struct {
 	// line is the wire.SyncPlace.Line of the stall, and rival that of a wire.Conflict, if the trial has one.
@@ -43,7 +50,8 @@ type stallAim struct {
 // A stallSurvey holds what the reference run shows of one test's goroutines.
 type stallSurvey struct {
 	stallLimits
-	untried []stallTrial
+	// held are the trials that planning.Planner.Offer has held back.
+	untried, held []stallTrial
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
@@ -23,6 +24,7 @@ const (
 
 // A trial holds the faults that one round gives to one test.
 type trial struct {
+	planning.TrialKey
 	test   string
 	faults fault.Schedule
 }
@@ -34,29 +36,41 @@ type versionPlanner struct {
 	// likely holds the untried trials of the tests that name a version themselves, and unlikely those of the tests for
 	// which only a package of their requests does.
 	likely, unlikely []trial
+	// heldLikely and heldUnlikely are those that Offer has held back.
+	heldLikely, heldUnlikely []trial
 	// plannedUnlikely counts the faults that unlikely has ever had.
 	plannedUnlikely int
 	filled          int
 }
 
 // Add implements planning.Planner.
-func (p *versionPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (trials int, canVary bool) {
+func (p *versionPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (keys []planning.TrialKey, canVary bool) {
+	keyOf := planning.KeyMaker(races.OfVersions, test.Name)
+	trialOf := func(faults fault.Schedule) trial {
+		key := keyOf(faults[0].Point)
+		keys = append(keys, key)
+		return trial{key, test.Name, faults}
+	}
 	if p.source.isNamedByTest(test) {
 		for _, faults := range trialsOf(test) {
-			p.likely = append(p.likely, trial{test.Name, faults})
-			trials++
+			p.likely = append(p.likely, trialOf(faults))
 		}
-		return trials, trials > 0
+		return keys, keys != nil
 	}
 	for _, faults := range trialsAt(writesOf(test)) {
 		hasRoom := p.plannedUnlikely+len(faults) <= unlikelyDigits
 		if hasRoom && p.source.isNamedInPackages(test) {
-			p.unlikely = append(p.unlikely, trial{test.Name, faults})
+			p.unlikely = append(p.unlikely, trialOf(faults))
 			p.plannedUnlikely += len(faults)
-			trials++
 		}
 	}
-	return trials, trials > 0
+	return keys, keys != nil
+}
+
+// Offer implements planning.Planner.
+func (p *versionPlanner) Offer(isDue func(planning.TrialKey) bool) {
+	p.likely, p.heldLikely = planning.Divide(isDue, p.likely, p.heldLikely)
+	p.unlikely, p.heldUnlikely = planning.Divide(isDue, p.unlikely, p.heldUnlikely)
 }
 
 // HasTrials implements planning.Planner.
@@ -80,24 +94,25 @@ func (p *versionPlanner) RoundsLeft() (rounds int) {
 func (p *versionPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	p.filled++
 	r.NeedsOwnProcess = true // the counter must not keep its digits for the next round
-	r.Plan.Faults = p.deal()
-	for name := range r.Plan.Faults {
-		r.Covers[name] = 1
+	r.Plan.Faults = map[string]fault.Schedule{}
+	for name, t := range p.deal() {
+		r.Plan.Faults[name] = t.faults
+		r.Covers[name] = planning.KeysOf(t)
 	}
 	return r
 }
 
-// deal removes the trials of one round from the planner, and returns their faults by test.
-func (p *versionPlanner) deal() map[string]fault.Schedule {
-	dealt := map[string]fault.Schedule{}
+// deal removes the trials of one round from the planner, and returns them by test.
+func (p *versionPlanner) deal() map[string]trial {
+	dealt := map[string]trial{}
 	room := digitsPerRound
 	takeFrom := func(trials []trial) (left []trial) {
 		for _, t := range trials {
-			if dealt[t.test] != nil || len(t.faults) > room {
+			if dealt[t.test].faults != nil || len(t.faults) > room {
 				left = append(left, t)
 				continue
 			}
-			dealt[t.test] = t.faults
+			dealt[t.test] = t
 			room -= len(t.faults)
 		}
 		return left

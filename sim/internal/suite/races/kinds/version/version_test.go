@@ -57,7 +57,7 @@ var _ = Describe(func() {
 	p := VersionKind{}.NewPlanner(&planning.SearchedSuite{Module: suite.Module{Dir: dir}})
 	add := func(name, file string, line int) int {
 		trials, _ := p.Add(testWith(name, write(wire.ActorTest, "update", 1, wire.StackLine{File: file, Line: line})), nil)
-		return trials
+		return len(trials)
 	}
 	racestest.ExpectEqual(t, "trials in a package without versions", add("silent", "silent/a_test.go", 3), 0)
 	neighbours := 0
@@ -67,9 +67,9 @@ var _ = Describe(func() {
 	racestest.ExpectEqual(t, "trials of the other specs", neighbours, unlikelyDigits)
 	racestest.ExpectEqual(t, "trials of the spec that names the version", add("compares", "web/a_test.go", 7), 1)
 	racestest.ExpectEqual(t, "rounds", p.RoundsLeft(), 3)
-	first := p.Fill(planning.SearchRound{Plan: &suite.FaultPlan{}, Covers: map[string]int{}})
+	first := p.Fill(planning.SearchRound{Plan: &suite.FaultPlan{}, Covers: map[string][]planning.TrialKey{}})
 	racestest.ExpectEqual(t, "tests of the first round", len(first.Covers), digitsPerRound)
-	racestest.ExpectEqual(t, "trials of that spec in the first round", first.Covers["compares"], 1)
+	racestest.ExpectEqual(t, "trials of that spec in the first round", len(first.Covers["compares"]), 1)
 }
 
 func TestWhoActsDifferentlyFirst(t *testing.T) {

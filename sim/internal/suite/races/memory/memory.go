@@ -1,0 +1,111 @@
+// Package memory keeps what the searches of a suite have tried, so that the next search with a time limit continues there.
+//
+// A memory only orders the work. A trial counts as tried once its test has passed, or once its failure is a finding or has
+// an excuse. A known race is reported only after its schedule has failed again. So a lost memory costs time, and a wrong one
+// delays a trial by at most one pass through the plan.
+package memory
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+)
+
+// A SearchMemory is what earlier searches have learned about one suite.
+type SearchMemory struct {
+	// Searches counts those searches, and Rounds their rounds. Of searches that have run side by side, only one counts.
+	Searches, Rounds int
+	// Tried holds the number of the search that has last run each trial, from 1.
+	Tried map[planning.TrialKey]int
+	// Races holds the failures that those searches have seen, the latest first.
+	Races []KnownRace
+
+	// program identifies this build of vmreplay, because another build may analyse a failure differently.
+	program string
+}
+
+// New returns the memory of a suite that no search has seen. program is the version of vmreplay.
+func New(program string) *SearchMemory {
+	return &SearchMemory{Tried: map[planning.TrialKey]int{}, program: program}
+}
+
+// A Cohort holds the trials that one search has run last, or those that none has run.
+type Cohort map[planning.TrialKey]bool
+
+// Has reports whether a trial is in the cohort.
+func (c Cohort) Has(key planning.TrialKey) bool { return c[key] }
+
+// Cohorts divides trials into those that have never been tried, and then by their last search, the oldest first.
+func (m *SearchMemory) Cohorts(keys []planning.TrialKey) (all []Cohort) {
+	bySearch := map[int]Cohort{}
+	for _, key := range keys {
+		last := m.Tried[key]
+		if bySearch[last] == nil {
+			bySearch[last] = Cohort{}
+		}
+		bySearch[last][key] = true
+	}
+	for _, last := range slices.Sorted(maps.Keys(bySearch)) {
+		all = append(all, bySearch[last])
+	}
+	return all
+}
+
+// MarkTried records that the latest search has run some trials.
+func (m *SearchMemory) MarkTried(keys []planning.TrialKey) {
+	for _, key := range keys {
+		m.Tried[key] = m.Searches
+	}
+}
+
+// Forget makes some trials untried.
+func (m *SearchMemory) Forget(keys []planning.TrialKey) {
+	for _, key := range keys {
+		delete(m.Tried, key)
+	}
+}
+
+// CountTried returns how many of some trials any search has run.
+func (m *SearchMemory) CountTried(keys []planning.TrialKey) (count int) {
+	for _, key := range keys {
+		if m.Tried[key] > 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// include adds what another search has learned.
+func (m *SearchMemory) include(other *SearchMemory) {
+	m.Searches = max(m.Searches, other.Searches)
+	m.Rounds = max(m.Rounds, other.Rounds)
+	for key, last := range other.Tried {
+		m.Tried[key] = max(m.Tried[key], last)
+	}
+	for _, known := range other.Races {
+		i := slices.IndexFunc(m.Races, func(own KnownRace) bool { return own.Race.ID == known.Race.ID })
+		if i < 0 {
+			m.Races = append(m.Races, known)
+			continue
+		}
+		m.Races[i].Trials = slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.Races[i].Trials, known.Trials))))
+	}
+}
+
+// A search with a filter cannot tell which tests are gone, so a memory keeps their entries until it exceeds these limits.
+const maxTrials, maxRaces = 300_000, 200
+
+// shorten drops the oldest entries that exceed the limits.
+func (m *SearchMemory) shorten() {
+	if len(m.Races) > maxRaces {
+		for _, dropped := range m.Races[maxRaces:] {
+			m.Forget(dropped.Trials)
+		}
+		m.Races = m.Races[:maxRaces]
+	}
+	if excess := len(m.Tried) - maxTrials; excess > 0 {
+		oldestFirst := slices.SortedFunc(maps.Keys(m.Tried), func(a, b planning.TrialKey) int { return m.Tried[a] - m.Tried[b] })
+		m.Forget(oldestFirst[:excess])
+	}
+}

@@ -1,0 +1,98 @@
+package memory
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
+)
+
+// newSuite returns a suite in a new checkout of one module.
+func newSuite(t *testing.T) *suite.BuiltSuite {
+	dir := testfiles.New(t, map[string]string{"go.mod": "module operator.example\n"})
+	return &suite.BuiltSuite{Dir: filepath.Join(dir, "controller"), Module: suite.Module{Dir: dir}}
+}
+
+// try stands for a search that runs one trial.
+func try(t *testing.T, st *Store, key planning.TrialKey) {
+	st.Memory.Searches++
+	st.Memory.MarkTried([]planning.TrialKey{key})
+	if err := st.Save(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestSearchesAtOnceLoseNothing(t *testing.T) {
+	root, s := t.TempDir(), newSuite(t)
+	const searchers, searches = 4, 20
+	var all sync.WaitGroup
+	for searcher := range searchers {
+		all.Go(func() {
+			for search := range searches {
+				try(t, Open(root, s, ""), planning.TrialKey(searcher*searches+search))
+			}
+		})
+	}
+	all.Wait()
+	st := Open(root, s, "")
+	racestest.ExpectEqual(t, "trials", len(st.Memory.Tried), searchers*searches)
+	try(t, st, 0)
+	files, _ := os.ReadDir(st.dir)
+	racestest.ExpectEqual(t, "files after a search alone", len(files), 1)
+}
+
+func TestTheFoldersOfTwoMachinesAreJoinedByCopying(t *testing.T) {
+	one, other := t.TempDir(), t.TempDir()
+	try(t, Open(one, newSuite(t), ""), 1)
+	try(t, Open(other, newSuite(t), ""), 2)
+	if err := os.CopyFS(one, os.DirFS(other)); err != nil {
+		t.Fatal(err)
+	}
+	s := newSuite(t)
+	racestest.ExpectEqual(t, "cohorts", Open(one, s, "").Memory.Cohorts([]planning.TrialKey{1, 2, 3}), []Cohort{{3: true}, {1: true, 2: true}})
+	s.BuildFlags = []string{"-race"}
+	racestest.ExpectEqual(t, "trials with the race detector", len(Open(one, s, "").Memory.Tried), 0)
+}
+
+func TestADamagedOrForeignFileIsDiscardedOnce(t *testing.T) {
+	const head = `{"Format": "` + format + `", "Suite": "operator.example ./controller", `
+	for text, want := range map[string]string{
+		"":                                       "unexpected end",
+		head + `"Tried": {"7": `:                 "unexpected end",
+		"null":                                   `expected the format`,
+		`{"Format": "vmreplay search memory 9"}`: `found "vmreplay search memory 9"`,
+		strings.Replace(head, "./controller", "./other", 1) + `"Rounds": 1}`: `found "operator.example ./other"`,
+		head + `"Rounds": -1}`:                     "-1 schedules",
+		head + `"Searches": 1, "Tried": {"7": 5}}`: "found one of search 5",
+		head + `"Races": [{}]}`:                    "expected a test",
+	} {
+		root, s := t.TempDir(), newSuite(t)
+		intact := Open(root, s, "")
+		try(t, intact, 1)
+		testfiles.Write(t, filepath.Join(intact.dir, "bad.json"), text)
+		st := Open(root, s, "")
+		if len(st.Discarded) != 1 || !strings.Contains(st.Discarded[0].Error(), want) {
+			t.Errorf("%q: expected an error with %q, found %v", text, want, st.Discarded)
+		}
+		try(t, st, 2)
+		again := Open(root, s, "")
+		racestest.ExpectEqual(t, "errors of the next search", len(again.Discarded), 0)
+		racestest.ExpectEqual(t, "trials", again.Memory.Tried, map[planning.TrialKey]int{1: 1, 2: 2})
+	}
+}
+
+func TestAFullMemoryDropsItsOldestEntries(t *testing.T) {
+	m := New("")
+	for key := range maxTrials + 1 {
+		m.Tried[planning.TrialKey(key)] = 2
+	}
+	m.Tried[5] = 1
+	m.shorten()
+	racestest.ExpectEqual(t, "trials, and the oldest", [2]int{len(m.Tried), m.Tried[5]}, [2]int{maxTrials, 0})
+}

@@ -1,0 +1,134 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/memory"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+)
+
+// This file lets a search continue where earlier ones have ended, and records how far it has come itself.
+
+// A recall connects a search with the memory of its suite.
+type recall struct {
+	memory *memory.SearchMemory
+	// share holds the planned trials that belong to this shard.
+	share []planning.TrialKey
+	// failed holds the trials that count as tried only once their failures have an answer.
+	failed []failedTrials
+	// unasked holds the known races that this search has not replayed.
+	unasked []memory.KnownRace
+}
+
+// failedTrials are the trials of a run in which tests have failed. Each site is a races.SiteOf.
+type failedTrials struct {
+	keys  []planning.TrialKey
+	sites []string
+}
+
+// drawsPerShard keeps the random faults of the shards apart.
+const drawsPerShard = 1_000_000
+
+// beginRecall counts the search in its memory, and makes its rounds follow those of the earlier searches.
+func (s *suiteSearch) beginRecall(m *memory.SearchMemory) {
+	m.Searches++
+	s.recall = &recall{memory: m, unasked: m.Races}
+	s.rounds.earlier = m.Rounds
+	s.rounds.FirstDraw = uint64(max(s.options.Shard-1, 0)) * drawsPerShard
+}
+
+// plan notes the trials of a test. Shards divide them by their keys, so that their shares are disjoint whatever each remembers.
+func (r *recall) plan(keys []planning.TrialKey, o Options) {
+	for _, key := range keys {
+		if o.Shards == 0 || int(uint64(key)>>32)%o.Shards == o.Shard-1 {
+			r.share = append(r.share, key)
+		}
+	}
+}
+
+// cohorts returns the trials in the order in which they are due. The replay of a known race stands for the trials that show it.
+func (r *recall) cohorts() []memory.Cohort {
+	isReplayed := map[planning.TrialKey]bool{}
+	for _, f := range r.failed {
+		for _, key := range f.keys {
+			isReplayed[key] = true
+		}
+	}
+	return r.memory.Cohorts(slices.DeleteFunc(slices.Clone(r.share), func(key planning.TrialKey) bool { return isReplayed[key] }))
+}
+
+// noteTrials records the trials that a test has had in a run. A run that gives the search no verdict leaves its trials due,
+// because the next search would otherwise pass without them.
+func (r *recall) noteTrials(keys []planning.TrialKey, test *suite.TestRun, run *suite.SuiteResult, mayFailForOthers func(*suite.TestRun) bool) {
+	failures := slices.DeleteFunc(slices.Clone(run.Tests), func(other *suite.TestRun) bool { return other.Failure == nil })
+	failsOutsideTests := run.ExitCode != 0 && len(failures)+len(run.DataRaces) == 0
+	if !run.HasVerdict() || failsOutsideTests {
+		r.memory.Forget(keys)
+		return
+	}
+	var sites []string
+	for _, other := range failures {
+		if other == test || mayFailForOthers(other) {
+			sites = append(sites, races.SiteOf(other.Test, other.Failure))
+		}
+	}
+	for _, detected := range run.DataRaces {
+		sites = append(sites, races.SiteOf(test.Test, detected.Failure))
+	}
+	if sites == nil {
+		r.memory.MarkTried(keys)
+	} else {
+		r.failed = append(r.failed, failedTrials{keys, sites})
+	}
+}
+
+// concludeRecall updates the memory from the finished report.
+func (s *suiteSearch) concludeRecall() {
+	m := s.recall.memory
+	trialsOfRace := map[string][]planning.TrialKey{}
+	for _, f := range s.recall.failed {
+		if slices.ContainsFunc(f.sites, s.lacksAnswer) {
+			m.Forget(f.keys)
+			continue
+		}
+		m.MarkTried(f.keys)
+		for _, site := range f.sites {
+			if race := s.explained[site]; race != nil {
+				trialsOfRace[race.ID] = append(trialsOfRace[race.ID], f.keys...)
+			}
+		}
+	}
+	m.Races = nil
+	for _, race := range s.failuresToRemember() {
+		m.Races = append(m.Races, m.KnownRaceOf(s.Suite, race, trialsOfRace[race.ID]))
+	}
+	for _, known := range s.recall.unasked {
+		isFoundAgain := slices.ContainsFunc(m.Races, func(own memory.KnownRace) bool { return own.Race.ID == known.Race.ID })
+		if !isFoundAgain {
+			m.Races = append(m.Races, known)
+		}
+	}
+	s.Progress = races.SearchProgress{Searches: m.Searches, EarlierRounds: m.Rounds, Covered: m.CountTried(s.recall.share)}
+	m.Rounds += s.Rounds
+}
+
+// lacksAnswer reports whether the failures at a site are neither a finished race nor excused.
+func (s *suiteSearch) lacksAnswer(site string) bool {
+	if race := s.explained[site]; race != nil {
+		return race.IsUnfinished
+	}
+	return !slices.ContainsFunc(s.Excused, func(f races.Failed) bool { return races.SiteOf(f.Test, &f.Failure) == site })
+}
+
+// failuresToRemember returns the races of failing tests, and the failures whose analysis the next search should finish.
+func (s *suiteSearch) failuresToRemember() []*races.Race {
+	all := slices.DeleteFunc(slices.Clone(s.Races), func(r *races.Race) bool { return !races.IsOfFailingTest(r) })
+	for _, f := range s.Unsettled {
+		if f.Race != nil {
+			all = append(all, f.Race)
+		}
+	}
+	return all
+}

@@ -1,0 +1,120 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/memory"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+)
+
+// replayKnownRaces asks which races of the memory the selected tests still have. reference is the run without faults.
+func (s *suiteSearch) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) {
+	var replays []loop.Task
+	for _, known := range s.recall.unasked {
+		if s.selects(known.Race.Schedule, reference) {
+			replays = append(replays, func(t *loop.T) { s.replayKnownRace(t, known) })
+		} else {
+			s.recall.memory.Forget(known.Trials) // any of them that is in this plan shows the race again
+		}
+	}
+	t.All(replays...)
+}
+
+// selects reports whether the user's filters leave all tests of a schedule, and whether its last test passes without faults.
+// That test may also be a subtest that only a fault starts, unless a filter could exclude it.
+func (s *suiteSearch) selects(schedule races.Schedule, reference *suite.SuiteResult) bool {
+	hasRun := func(e races.FaultedTest) bool {
+		test := reference.Test(e.Name)
+		return test != nil && test.State != wire.Skipped
+	}
+	last := schedule.Last().Name
+	earlier := schedule.Entries[:len(schedule.Entries)-1]
+	mayStartLater := len(earlier) > 0 && !s.isInReference[last] && s.Suite.Filters() == nil && s.runner.Fatal == nil
+	return runquery.HoldsForAll(earlier, hasRun) && (s.rounds.IsSearched(last) || s.isUnvaried[last] || mayStartLater)
+}
+
+// replayKnownRace runs the schedule of a known race. If that fails as before and the race is current, the race enters the report
+// as it is. Any other failure is analysed like that of a round.
+func (s *suiteSearch) replayKnownRace(t *loop.T, known memory.KnownRace) {
+	schedule := known.Race.Schedule
+	runner := s.runner.For(races.OfKnownRaces)
+	r := runner.One(t, s.Suite.Case(schedule.Seed, schedule.Plan()))
+	if r == nil {
+		return
+	}
+	of := planning.SearchRound{Number: max(known.Race.First, 1), Seed: schedule.Seed, Plan: schedule.Plan(), Kind: kinds.Of(schedule).Name()}
+	of.IsNarrowed = len(r.Order) == 0 // a search leaves out Go tests, but never reorders them
+	test := failingAgain(&known.Race, r)
+	isCurrent := s.recall.memory.IsCurrent(s.Suite, known) && known.Race.Kubernetes == r.Kubernetes.Version
+	switch {
+	case test != nil && isCurrent:
+		s.adopt(known.Race, newSuspect(of, r, test, false))
+		s.recall.failed = append(s.recall.failed, failedTrials{known.Trials, []string{races.SiteOf(test.Test, test.Failure)}})
+	case needsItsFaults(t, runner, schedule, r):
+		s.recall.noteTrials(known.Trials, r.Test(schedule.Last().Name), r, s.mayFailForOthers)
+		s.examine(t, of, r)
+	case t.Stopped():
+		return
+	default:
+		s.recall.memory.Forget(known.Trials) // another delay may still show the race
+	}
+	s.recall.unasked = slices.DeleteFunc(slices.Clone(s.recall.unasked), func(other memory.KnownRace) bool { return other.Race.ID == known.Race.ID })
+}
+
+// failingAgain returns the race's test with its failure in a run, or nil if that failure is not the race's.
+func failingAgain(race *races.Race, r *suite.SuiteResult) *suite.TestRun {
+	test := r.Test(race.Schedule.Last().Name)
+	if test == nil || !r.HasVerdict() {
+		return nil
+	}
+	if analysis.SameFailure(test.Failure, &race.Failure) {
+		return test
+	}
+	for _, detected := range r.DataRaces {
+		if analysis.SameFailure(detected.Failure, &race.Failure) {
+			failing := *test
+			failing.Failure = detected.Failure
+			return &failing
+		}
+	}
+	return nil
+}
+
+// needsItsFaults reports whether a schedule has failed in its run r, and not because its test now builds on one that it lacks.
+func needsItsFaults(t *loop.T, runner *analysis.SuiteRunner, schedule races.Schedule, r *suite.SuiteResult) bool {
+	name := schedule.Last().Name
+	if !r.HasVerdict() || r.Test(name) == nil {
+		return false
+	}
+	if !runquery.FailsIn(r, name) {
+		return len(r.DataRaces) > 0
+	}
+	if len(schedule.Faults()) == 0 {
+		return true
+	}
+	plain := runner.One(t, runner.Suite.Case(runner.Suite.Seed, races.Schedule{Entries: schedule.Entries}.WithoutFaults().Plan()))
+	return plain != nil && !runquery.FailsIn(plain, name)
+}
+
+// adopt enters a race without an analysis, and lets the backlog recognize its repeats as it would after one.
+func (s *suiteSearch) adopt(race races.Race, found *suspect) {
+	race.SetFailure(found.Test.Failure)
+	race.Runs = 1
+	s.Races = append(s.Races, &race)
+	if site := races.SiteOf(race.Test, &race.Failure); s.explained[site] == nil {
+		s.explained[site] = &race
+	}
+	s.analysed[found.line]++
+	s.analysed[found.symptom]++
+	s.noteTrigger(found, found.places)
+	if s.options.Found != nil {
+		s.options.Found(s.Suite, &race)
+	}
+}
