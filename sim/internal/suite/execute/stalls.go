@@ -13,6 +13,13 @@ import (
 func searchSettings(p *suite.FaultPlan) *wire.SearchSettings {
 	s := p.SearchSettings
 	s.Stalls = stallPlansOf(p)
+	for _, test := range slices.Sorted(maps.Keys(s.Stalls)) {
+		for _, stall := range s.Stalls[test].Stalls {
+			if stall.IsInSetUp() {
+				s.SetUpStalls = append(s.SetUpStalls, stall)
+			}
+		}
+	}
 	for _, later := range p.Later {
 		s.Repeats = append(s.Repeats, stallPlansOf(later))
 	}

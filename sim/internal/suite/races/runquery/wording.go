@@ -83,6 +83,8 @@ var syncActions = map[wire.SyncVerb]string{
 // GoroutineAt names the goroutine that a stall at a place holds.
 func GoroutineAt(p *wire.SyncPlace) string {
 	switch {
+	case wire.SyncPoint{Name: p.Name}.IsInSetUp():
+		return "a new goroutine of the set-up"
 	case p.Verb == wire.SyncStart:
 		return "a new goroutine"
 	case p.OnTest:

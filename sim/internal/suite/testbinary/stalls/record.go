@@ -24,6 +24,8 @@ type syncRecord struct {
 	byID    map[int]*placeUse // by the ID of the place
 	uses    []*placeUse
 	latest  []visit
+	// setUpStarts are the starts of goroutines just before the test.
+	setUpStarts []wire.SurveyedPlace
 	// extensions lengthens the timers of some places, which makes the test of a control run more patient.
 	extensions map[string]time.Duration
 	// conflicts is nil unless the run is a survey. clock is nil unless it is a survey, or the test has faults of the clock.
@@ -89,6 +91,7 @@ func (r *syncRecord) summary(start int64) *wire.SyncSummary {
 		return s
 	}
 	s.Readings = r.clock.readings()
+	s.Places = r.setUpStarts
 	for _, use := range r.uses {
 		if use.electsLeader {
 			continue

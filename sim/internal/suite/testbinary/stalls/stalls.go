@@ -46,6 +46,7 @@ type StallObserver struct {
 	// lastSelect is the visit to which the next selectCase belongs, if it is of the same goroutine.
 	lastSelect visit
 	held       heldGoroutines
+	setUp      setUpStarts
 	// heldUntil is the end of the latest stall.
 	heldUntil time.Duration
 	// helped holds the goroutines of tests whose last go statement was in a library, as in wait.Poll.
@@ -61,28 +62,31 @@ func Install(tests *testscope.TestScopes, entries *journal.JournalFile, settings
 	}
 	s := &StallObserver{settings: settings, scopes: tests, journal: entries, places: newPlaces(), helped: map[uint64]bool{}}
 	s.held.journal = entries
+	s.setUp.counts = map[string]int{}
 	onSync = s.synchronize
 	onTimer = s.setTimer
 	onClock = s.readClock
 	return s
 }
 
-// Begin starts to observe a test, and returns wire.TestProgress.ClockAhead. The set-up of a suite gets no faults.
+// Begin starts to observe a test, and returns wire.TestProgress.ClockAhead. The set-up of a suite has no record.
 func (s *StallObserver) Begin(test *testscope.StartedTest) (clockAhead time.Duration) {
 	if s == nil || test.Kind == wire.SuiteNode {
 		return 0
 	}
+	setUpStarts := s.takeSetUpStarts(test)
 	plan, isPlanned := s.settings.StallsIn(test.Name, test.EarlierStarts)
 	if !isPlanned && !s.settings.SurveysStalls {
 		return 0
 	}
 	record := &syncRecord{
-		staller:    newStaller(plan),
-		timers:     timerRecord{byID: map[int]*timerUse{}},
-		extensions: plan.Extensions,
-		choices:    choices,
-		counts:     map[string]*int{},
-		byID:       map[int]*placeUse{},
+		staller:     newStaller(plan),
+		timers:      timerRecord{byID: map[int]*timerUse{}},
+		extensions:  plan.Extensions,
+		choices:     choices,
+		setUpStarts: setUpStarts,
+		counts:      map[string]*int{},
+		byID:        map[int]*placeUse{},
 	}
 	for len(s.records) <= test.Index {
 		s.records = append(s.records, nil)
@@ -119,12 +123,15 @@ func (s *StallObserver) End(test *testscope.StartedTest) {
 // synchronize implements onSync.
 func (s *StallObserver) synchronize(operation syncOperation, object unsafe.Pointer) time.Duration {
 	s.points++
+	verb := verbsOfOperations[operation]
+	if verb == wire.SyncStart && s.scopes.IsInSetUp() {
+		return s.startInSetUp()
+	}
 	test := s.scopes.Current()
 	record := s.recordOf(test)
 	if record == nil {
 		return 0
 	}
-	verb := verbsOfOperations[operation]
 	record.conflicts.observe(verb, object)
 	if !record.needs(verb) {
 		return 0

@@ -137,6 +137,13 @@ func (s *TestScopes) IsLeftover() bool {
 	return owner != nil && owner.HasEnded && owner.Kind != wire.SuiteNode
 }
 
+// IsInSetUp reports whether TestMain or a node such as BeforeSuite has started the caller, and no test has begun since.
+func (s *TestScopes) IsInSetUp() bool {
+	index := *TestOfGoroutine()
+	owner := s.All[index]
+	return index == len(s.All)-1 && (owner == nil || owner.Kind == wire.SuiteNode)
+}
+
 // IsInside reports whether a test, which may be nil, is another one or a part of it.
 func (s *TestScopes) IsInside(test, outer *StartedTest) bool {
 	for test != nil && test != outer {

@@ -20,6 +20,8 @@ type SearchSettings struct {
 	Tests []string
 	// Parallel is the value of -test.parallel, or 0 for the default. With 1, all that happens belongs to the innermost test.
 	Parallel int `json:",omitempty"`
+	// SetUpStalls repeats those among Stalls that precede their tests: see InSetUp.
+	SetUpStalls []PlannedStall `json:",omitempty"`
 	// Skipped names Go tests and specs that do not run, whatever selects them.
 	Skipped []string `json:",omitempty"`
 	// Timeout, if not 0, is the time without the start or end of any test after which the running tests fail as hung.

@@ -40,6 +40,12 @@ type SyncPoint struct {
 
 func (p SyncPoint) String() string { return StallProcess + ": " + p.Name + " #" + strconv.Itoa(p.N) }
 
+// InSetUp ends the name of the start of a goroutine in a suite's set-up. Such a point belongs to the test that begins next.
+const InSetUp = " (set-up)"
+
+// IsInSetUp reports whether the point has InSetUp.
+func (p SyncPoint) IsInSetUp() bool { return strings.HasSuffix(p.Name, InSetUp) }
+
 // ParseSyncPoint is the inverse of SyncPoint.String.
 func ParseSyncPoint(text string) (_ SyncPoint, ok bool) {
 	rest, isStall := strings.CutPrefix(text, StallProcess+": ")

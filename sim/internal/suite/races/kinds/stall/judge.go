@@ -43,6 +43,9 @@ func judgeStalls(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 		if pollsLonger(a.Failing, passing) {
 			return analysis.ControlVerdict{Excuse: missesDeadline}
 		}
+		if runquery.HoldsForAll(stalls, isOfTestsSetUp) {
+			return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{"the set-up does not wait for its goroutine, and the test fails before that goroutine has begun"}}
+		}
 		isCured := isCuredByWaiting(a, stalls)
 		if isCured {
 			return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
@@ -80,6 +83,9 @@ func judgeStalls(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	}
 	return v
 }
+
+// isOfTestsSetUp reports whether a stall holds a goroutine that a test file starts in the suite's set-up.
+func isOfTestsSetUp(s wire.AppliedStall) bool { return s.Point().IsInSetUp() && s.Site.InTestFile() }
 
 // withLongerLimit runs the smallest schedule with a test that waits longer, by more than the stalls take.
 func withLongerLimit(a *analysis.FailureAnalysis, limit wire.TimerUse) *suite.TestRun {

@@ -134,6 +134,9 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		pack := p.deal(p.surveys[s.Name])
 		r.Plan.Stalls[s.Name] = planOf(pack)
 		r.Covers[s.Name] = planning.KeysOf(pack...)
+		if slices.ContainsFunc(pack, stallTrial.IsInSetUp) { // a repetition has no set-up
+			r.NeedsOwnProcess = true
+		}
 	}
 	if isRandom { // the seed decides each select
 		r.Seed += draw

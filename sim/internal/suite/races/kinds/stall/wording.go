@@ -52,7 +52,7 @@ func explainStalls(a *analysis.FailureAnalysis, r *races.Race) {
 	default:
 		r.Sides = []races.RaceSide{late, assertion}
 	}
-	isCuredByWaiting := r.Class == races.TestRace && !stallsOnlyTest(stalls)
+	isCuredByWaiting := r.Class == races.TestRace && !stallsOnlyTest(stalls) && !isOfTestsSetUp(stall)
 	if len(stall.Stack) > 0 && !isCuredByWaiting {
 		r.Cause = stall.Stack[0]
 	}
