@@ -41,7 +41,7 @@ func (c printedCase) run(t *testing.T) string {
 }
 
 func TestHelpListsCommandsAndFlags(t *testing.T) {
-	const quiet, verbose = `-q, --quiet +[a-z]`, `-v, --verbose +[a-z]`
+	const quiet, verbose = `-q, --quiet\[=true\|false\] +[a-z]`, `-v, --verbose\[=true\|false\] +[a-z]`
 	for line, has := range map[string][]string{
 		"run":      {quiet, verbose, "--controller", "--variant", "--seed", "--repeat", "--jobs", "--format"},
 		"matrix":   {quiet, verbose},

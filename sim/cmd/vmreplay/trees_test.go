@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bufio"
+	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -97,26 +100,71 @@ trees:
 // One tree's process is killed in its tenth run. The search names it and finishes, and the other
 // tree keeps its process.
 func TestTreeKilledInASearch(t *testing.T) {
-	notes := t.TempDir()
+	// A binding's files are private, so each process reports through a socket. It uses system calls, which no clock affects.
 	const fate = `package ctl
 
-import ("fmt"; "os"; "syscall")
+import ("os"; "strconv"; "syscall")
 
 var runs int
 
+func tell(news string) (isFirst bool) {
+	port, _ := strconv.Atoi(os.Getenv("PORT_OF_TEST"))
+	socket, _ := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	defer syscall.Close(socket)
+	syscall.Connect(socket, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: port})
+	syscall.Write(socket, []byte(news+"\n"))
+	answer := []byte{0}
+	syscall.Read(socket, answer)
+	return answer[0] == 1
+}
+
 func live(process string) {
-	os.Mkdir(fmt.Sprint(os.Getenv("NOTES"), "/", process, "-", os.Getpid()), 0o700)
-	if runs++; runs == 10 && process == "copier" && os.Mkdir(os.Getenv("NOTES")+"/killed", 0o700) == nil {
+	if runs++; runs == 1 {
+		tell(process)
+	}
+	if runs == 10 && process == "copier" && tell("tenth run") {
 		syscall.Kill(os.Getpid(), syscall.SIGKILL)
 	}
 }
 `
-	t.Setenv("NOTES", notes)
+	port, counts := countLines(t)
+	t.Setenv("PORT_OF_TEST", strconv.Itoa(port))
 	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
 	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitInconclusive, "while it was running copier", "30 schedules")
+	found := counts()
 	for process, want := range map[string]int{"maker": 2, "copier": 3} { // the plain run has processes of its own
-		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
+		if found[process] != want {
 			t.Errorf("want %d processes of %s, found %v", want, process, found)
 		}
+	}
+}
+
+// countLines serves a port on loopback. Each connection sends a line, and gets a byte with the count of that line so far.
+// counts ends the server.
+func countLines(t *testing.T) (port int, counts func() map[string]int) {
+	listener, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { listener.Close() })
+	result := make(chan map[string]int, 1)
+	go func() {
+		seen := map[string]int{}
+		for {
+			connection, err := listener.Accept()
+			if err != nil {
+				result <- seen
+				return
+			}
+			line, _ := bufio.NewReader(connection).ReadString('\n')
+			line = strings.TrimSpace(line)
+			seen[line]++
+			connection.Write([]byte{byte(seen[line])})
+			connection.Close()
+		}
+	}()
+	return listener.Addr().(*net.TCPAddr).Port, func() map[string]int {
+		listener.Close()
+		return <-result
 	}
 }

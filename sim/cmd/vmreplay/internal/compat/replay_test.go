@@ -82,7 +82,8 @@ func runScripts(t *testing.T, dir string) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"checkout": cmdCheckout, "exits": cmdExits, "extends": cmdExtends, "hardlink": cmdHardlink, "omit": cmdOmit, "resumed": cmdResumed,
-			"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "unpack": cmdUnpack, "usecache": cmdUsecache, "zip": cmdZip,
+			"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "unpack": cmdUnpack, "usecache": cmdUsecache,
+			"usego": cmdUsego, "zip": cmdZip,
 		},
 	})
 }
@@ -90,6 +91,22 @@ func runScripts(t *testing.T, dir string) {
 // cmdCheckout implements "checkout DIR": it copies the files of a directory of the checkout.
 func cmdCheckout(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, args[0]))))
+}
+
+// cmdUsego implements "usego TOOLCHAIN": it puts that Go on the PATH. A finding that depends on the order of a map replays only
+// with the Go that has found it. The download happens outside the script, which has no network.
+func cmdUsego(ts *testscript.TestScript, _ bool, args []string) {
+	cmd := exec.Command("go", "env", "GOROOT")
+	cmd.Dir = os.TempDir() // the go line of this module is later
+	cmd.Env = append(cmd.Environ(), "GOTOOLCHAIN="+args[0], "GOWORK=off")
+	var problem strings.Builder
+	cmd.Stderr = &problem
+	root, err := cmd.Output()
+	if err != nil {
+		ts.Fatalf("expected the toolchain %s from the module proxy: %v\n%s", args[0], err, &problem)
+	}
+	ts.Setenv("PATH", filepath.Join(strings.TrimSpace(string(root)), "bin")+string(os.PathListSeparator)+ts.Getenv("PATH"))
+	ts.Setenv("GOTOOLCHAIN", "local")
 }
 
 // cmdOmit implements "omit FILE TEXT": it removes a text from the copy of a released report, where the text must occur.

@@ -70,3 +70,18 @@ func TestALostWakeUpIsAFindingAndAMissedDeadlineIsNot(t *testing.T) {
 		vmreplayTest(t, goroutinesFixture, "--replay", excused[1]).expect(exitOK, `^--- FAIL: TestPollsUntilADeadline`, `^excused .*the test polls`)
 	}
 }
+
+func TestAGoroutineOfTheSetUpStartsLate(t *testing.T) {
+	const pkg = "./testdata/latectx"
+	search := func() string {
+		text, _ := prebuilt(t, suiteFixture, pkg, "--budget=12").expect(exitFailed, `^1\. .*race of the test`, `1 new finding`,
+			`a new goroutine of the set-up stalls`, `the set-up does not wait for its\s+goroutine`, `testdata/latectx/suite_test.go:42\b`)
+		return text
+	}
+	text := search()
+	if again := search(); again != text {
+		t.Errorf("two searches differ:\n%s%s", text, again)
+	}
+	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
+	vmreplayTest(t, suiteFixture, "--replay", id).expect(exitFailed, `1 finding failed again`)
+}
