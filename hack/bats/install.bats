@@ -27,6 +27,17 @@ all_hashes() {
   output=$("$1" run --format json) && json 'd.results.map(r => [r.scenario, r.variant, r.hash].join(" "))'
 }
 
+# assert_works_outside_checkout BINARY runs the tour, a suite and a search in a copy of the example.
+assert_works_outside_checkout() {
+  local example=$BATS_TEST_TMPDIR/example
+  run -0 "$1" run --label tour
+  cp -r "$checkout/fixtures/examples/suite" "$example"
+  run -0 "$1" test -C "$example" -count=1 ./controller
+  assert_output --partial '5 passed, 0 failed'
+  run -1 "$1" test -C "$example" ./testdata/races -ginkgo.focus='pull secret' --budget 12
+  assert_output --partial 3156fee2
+}
+
 # bats test_tags=night,builds
 @test "a release archive gives the hashes of make build" {
   with_module_proxy "$BATS_SUITE_TMPDIR/install/source/hack/release/build.sh" "$release_version" release "$(go env GOHOSTOS)/$(go env GOHOSTARCH)"
@@ -37,6 +48,20 @@ all_hashes() {
   assert [ "$(wc -l <expected)" -gt 1000 ]
   all_hashes ./vmreplay >found
   diff expected found
+  assert_works_outside_checkout "$PWD/vmreplay"
+}
+
+# bats test_tags=night,builds
+@test "go install from a git URL gives a program that needs no checkout" {
+  (
+    use_flags_of_release
+    export GIT_CONFIG_GLOBAL=$PWD/gitconfig
+    git config --global "url.file://$BATS_SUITE_TMPDIR/install/source.insteadOf" "https://$vmreplay_module"
+    with_module_proxy true # creates the repository
+    git -C "$BATS_SUITE_TMPDIR/install/source" branch --force installed
+    with_module_proxy env GOBIN="$PWD/bin" GONOPROXY="$vmreplay_module" GIT_ALLOW_PROTOCOL=file go install "$vmreplay_module/sim/cmd/vmreplay@installed"
+  )
+  assert_works_outside_checkout "$PWD/bin/vmreplay"
 }
 
 # bats test_tags=night,builds

@@ -23,7 +23,7 @@ func TestRPC(t *testing.T) {
 	by := gzip.NewWriter(&packed)
 	_, _ = by.Write([]byte("hello"))
 	by.Close()
-	for sent, message := range map[string]string{"plain": "\x00\x00\x00\x00\x05hello", "compressed": "\x01\x00\x00\x00\x1d" + packed.String()} {
+	for sent, message := range map[string]string{"plain": "\x00\x00\x00\x00\x05hello", "compressed": string([]byte{1, 0, 0, 0, byte(packed.Len())}) + packed.String()} {
 		for _, answer := range []fixedResponse{{200, "you"}, {503, "busy"}} {
 			w := httptest.NewRecorder()
 			request := httptest.NewRequest(http.MethodPost, "/shop.Disks/Find", bytes.NewReader([]byte(message)))

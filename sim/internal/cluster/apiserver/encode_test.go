@@ -22,7 +22,7 @@ func TestEncode(t *testing.T) {
 		{"keys are sorted", map[string]any{"b": int64(1), "a": true, "": "x"}, `{"":"x","a":true,"b":1}`},
 		{"empty", []any{map[string]any{}, []any{}, map[string]any(nil), []any(nil)}, `[{},[],{},[]]`},
 		{"escapes", "a\"\\\n\r\t\x00\x1f/<é\u2028", `"a\"\\\n\r\t\u0000\u001f/\u003cé\u2028"`},
-		{"invalid UTF-8", "a\xffb", `"a\ufffdb"`},
+		{"invalid UTF-8", "a\xffb", "\"a\ufffdb\""},
 		{"integers", []any{int64(math.MaxInt64), int64(math.MinInt64)}, `[9223372036854775807,-9223372036854775808]`},
 		{"floats", []any{0.5, 1e21, 1e-7, 1e20, float64(3)}, `[0.5,1e+21,1e-7,100000000000000000000,3]`},
 	} {

@@ -20,7 +20,7 @@ func TestCheckStart(t *testing.T) {
 		{"--feature-gates=kube:WatchList=false --runtime-config=api/all=true,resource.k8s.io/v1alpha2", accepted},
 		{"--audit-policy-file=missing --audit-policy-file=policy --service-cluster-ip-range=fd00::/108,10.0.0.0/16", accepted},
 		{"--no-such-flag=1", "unknown flag: --no-such-flag"},
-		{"--event-ttl=1", "missing unit"},
+		{"--event-ttl=1", "must be a duration"},
 		{"--profiling false", "expected only flags"},
 		{"--enable-admission-plugins=ServiceAccount", "ServiceAccount is in both"},
 		{"--enable-admission-plugins=EventRateLimit", "needs --admission-control-config-file"},

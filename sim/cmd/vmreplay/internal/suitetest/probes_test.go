@@ -151,7 +151,7 @@ var _ = BeforeEach(func() { if os.Getenv("WRONG") == "date" && time.Now().Month(
 	replay("exit").expect(exitFailed, `the process ends during the probe`)
 	replay("crash").expect(exitFailed, `index out of range`)
 	for _, endless := range []string{"loop", "spin"} {
-		replay(endless, "--stuck=2s").expect(exitInconclusive, `got\s+stuck:\s+no\s+progress`, `^vmreplay: no verdict`)
+		replay(endless, "--stuck=2s").expect(exitInconclusive, `has no verdict:\s+no\s+progress`, `^vmreplay: no verdict`)
 	}
 	replay("date", "--date=2026-07-01").expect(exitFailed, `fails\s+at\s+the\s+saved\s+date\s+2026-05-01`)
 }
