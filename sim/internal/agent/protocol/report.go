@@ -68,7 +68,12 @@ type Read struct {
 }
 
 // The values of Read.Source.
-const ReadVariable, ReadFile, ReadProgram, ReadCache = "variable", "file", "program", "cache"
+const (
+	ReadVariable = "variable"
+	ReadFile     = "file"
+	ReadProgram  = "program"
+	ReadCache    = "cache"
+)
 
 // A CacheRead is a get or list that a program served from controller-runtime's cache. The API server never
 // sees such a read.

@@ -2,12 +2,12 @@ package execute
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // skipsAnyway reports whether a skip cannot depend on anything that has happened before it. Any condition other than
@@ -23,7 +23,7 @@ func skipsAnyway(skip wire.SkipOrigin) bool {
 // functionAt returns the body of the only function that begins on a line, or nil.
 func functionAt(place callstack.Frame) *ast.BlockStmt {
 	positions := token.NewFileSet()
-	file, err := parser.ParseFile(positions, place.File, nil, parser.SkipObjectResolution)
+	file, err := goparse.Read(positions, place.File)
 	if err != nil { // the binary may come from another machine
 		return nil
 	}

@@ -1,7 +1,7 @@
 // Package migration models the part of Kube-OVN that prepares the network for the live migration of a VM. It was written for
 // this project and contains no Kube-OVN code. It reproduces what determines the outcome of a race: which reads go to the API
 // server and which to a cache, which events enqueue which keys, the queues and their back-off, and every early return (kube-
-// ovn.md). The rest of Kube-OVN is omitted.
+// kube-ovn.md). The rest of Kube-OVN is omitted.
 //
 // There are two queues, each with one worker:
 //

@@ -13,7 +13,8 @@ import (
 // spec. A budget counts schedules and not time, so a search with one keeps those tests.
 //
 // r is returned as it is if the search is not of that sort, or if r is nil because the search has ended.
-func (s *suiteSearch) withinFocus(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
+func (runs referenceRuns) withinFocus(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
+	s := runs.search
 	args := s.Suite.Args
 	hasFocus := args.Value("ginkgo.focus") != "" || args.Value("ginkgo.focus-file") != ""
 	isOnlyFocus := hasFocus && args.Value("test.run") == "" && s.options.Goal == nil
@@ -38,7 +39,7 @@ func (s *suiteSearch) withinFocus(t *loop.T, r *suite.SuiteResult) *suite.SuiteR
 	narrowed.Args = args.With("test.run", "^"+regexp.QuoteMeta(runners[0])+"$")
 	s.Suite = &narrowed
 	s.runner.Suite = &narrowed
-	alone := s.reference(t)
+	alone := runs.reference(t)
 	if alone == nil || !alone.Passed() || alone.Counts.SelectedSpecs < r.Counts.SelectedSpecs { // the specs build on a Go test
 		s.Suite = s.given
 		s.runner.Suite = s.given

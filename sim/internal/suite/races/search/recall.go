@@ -13,6 +13,7 @@ import (
 
 // A recall connects a search with the memory of its suite.
 type recall struct {
+	search *suiteSearch
 	memory *memory.SearchMemory
 	// share holds the planned trials that belong to this shard.
 	share []planning.TrialKey
@@ -31,46 +32,47 @@ type failedTrials struct {
 // drawsPerShard keeps the random faults of the shards apart.
 const drawsPerShard = 1_000_000
 
-// beginRecall counts the search in its memory, and makes its rounds follow those of the earlier searches.
-func (s *suiteSearch) beginRecall(m *memory.SearchMemory) {
+// newRecall counts a search in its memory, and makes its rounds follow those of the earlier searches.
+func newRecall(s *suiteSearch, m *memory.SearchMemory) *recall {
 	m.Searches++
-	s.recall = &recall{memory: m, unasked: m.Races}
 	s.rounds.earlier = m.Rounds
 	s.rounds.FirstDraw = uint64(max(s.options.Shard-1, 0)) * drawsPerShard
+	return &recall{search: s, memory: m, unasked: m.Races}
 }
 
 // plan notes the trials of a test. Shards divide them by their keys, so that their shares are disjoint whatever each remembers.
-func (r *recall) plan(keys []planning.TrialKey, o Options) {
+func (rc *recall) plan(keys []planning.TrialKey) {
+	o := rc.search.options
 	for _, key := range keys {
 		if o.Shards == 0 || int(uint64(key)>>32)%o.Shards == o.Shard-1 {
-			r.share = append(r.share, key)
+			rc.share = append(rc.share, key)
 		}
 	}
 }
 
 // cohorts returns the trials in the order in which they are due. The replay of a known race stands for the trials that show it.
-func (r *recall) cohorts() []memory.Cohort {
+func (rc *recall) cohorts() []memory.Cohort {
 	isReplayed := map[planning.TrialKey]bool{}
-	for _, f := range r.failed {
+	for _, f := range rc.failed {
 		for _, key := range f.keys {
 			isReplayed[key] = true
 		}
 	}
-	return r.memory.Cohorts(slices.DeleteFunc(slices.Clone(r.share), func(key planning.TrialKey) bool { return isReplayed[key] }))
+	return rc.memory.Cohorts(slices.DeleteFunc(slices.Clone(rc.share), func(key planning.TrialKey) bool { return isReplayed[key] }))
 }
 
 // noteTrials records the trials that a test has had in a run. A run that gives the search no verdict leaves its trials due,
 // because the next search would otherwise pass without them.
-func (r *recall) noteTrials(keys []planning.TrialKey, test *suite.TestRun, run *suite.SuiteResult, mayFailForOthers func(*suite.TestRun) bool) {
+func (rc *recall) noteTrials(keys []planning.TrialKey, test *suite.TestRun, run *suite.SuiteResult) {
 	failures := slices.DeleteFunc(slices.Clone(run.Tests), func(other *suite.TestRun) bool { return other.Failure == nil })
 	failsOutsideTests := run.ExitCode != 0 && len(failures)+len(run.DataRaces) == 0
 	if !run.HasVerdict() || failsOutsideTests {
-		r.memory.Forget(keys)
+		rc.memory.Forget(keys)
 		return
 	}
 	var sites []string
 	for _, other := range failures {
-		if other == test || mayFailForOthers(other) {
+		if other == test || rc.mayFailForOthers(other) {
 			sites = append(sites, races.SiteOf(other.Test, other.Failure))
 		}
 	}
@@ -78,18 +80,26 @@ func (r *recall) noteTrials(keys []planning.TrialKey, test *suite.TestRun, run *
 		sites = append(sites, races.SiteOf(test.Test, detected.Failure))
 	}
 	if sites == nil {
-		r.memory.MarkTried(keys)
+		rc.memory.MarkTried(keys)
 	} else {
-		r.failed = append(r.failed, failedTrials{keys, sites})
+		rc.failed = append(rc.failed, failedTrials{keys, sites})
 	}
 }
 
-// concludeRecall updates the memory from the finished report.
-func (s *suiteSearch) concludeRecall() {
-	m := s.recall.memory
+// mayFailForOthers reports whether the failure of a test may come from the trial of any other, because it has no trial of its
+// own: a set-up, a clean-up or an unvaried subtest.
+func (rc *recall) mayFailForOthers(test *suite.TestRun) bool {
+	s := rc.search
+	return !s.rounds.IsSearched(test.Name) && !s.knowledge.IsBroken[test.Test]
+}
+
+// conclude updates the memory from the finished report.
+func (rc *recall) conclude() {
+	s := rc.search
+	m := rc.memory
 	trialsOfRace := map[string][]planning.TrialKey{}
-	for _, f := range s.recall.failed {
-		if slices.ContainsFunc(f.sites, s.lacksAnswer) {
+	for _, f := range rc.failed {
+		if slices.ContainsFunc(f.sites, rc.lacksAnswer) {
 			m.Forget(f.keys)
 			continue
 		}
@@ -101,21 +111,22 @@ func (s *suiteSearch) concludeRecall() {
 		}
 	}
 	m.Races = nil
-	for _, race := range s.failuresToRemember() {
+	for _, race := range rc.failuresToRemember() {
 		m.Races = append(m.Races, m.KnownRaceOf(s.Suite, race, trialsOfRace[race.ID]))
 	}
-	for _, known := range s.recall.unasked {
+	for _, known := range rc.unasked {
 		isFoundAgain := slices.ContainsFunc(m.Races, func(own memory.KnownRace) bool { return own.Race.ID == known.Race.ID })
 		if !isFoundAgain {
 			m.Races = append(m.Races, known)
 		}
 	}
-	s.Progress = races.SearchProgress{Searches: m.Searches, EarlierRounds: m.Rounds, Covered: m.CountTried(s.recall.share)}
+	s.Progress = races.SearchProgress{Searches: m.Searches, EarlierRounds: m.Rounds, Covered: m.CountTried(rc.share)}
 	m.Rounds += s.Rounds
 }
 
 // lacksAnswer reports whether the failures at a site are neither a finished race nor excused.
-func (s *suiteSearch) lacksAnswer(site string) bool {
+func (rc *recall) lacksAnswer(site string) bool {
+	s := rc.search
 	if race := s.explained[site]; race != nil {
 		return race.IsUnfinished
 	}
@@ -123,7 +134,8 @@ func (s *suiteSearch) lacksAnswer(site string) bool {
 }
 
 // failuresToRemember returns the races of failing tests, and the failures whose analysis the next search should finish.
-func (s *suiteSearch) failuresToRemember() []*races.Race {
+func (rc *recall) failuresToRemember() []*races.Race {
+	s := rc.search
 	all := slices.DeleteFunc(slices.Clone(s.Races), func(r *races.Race) bool { return !races.IsOfFailingTest(r) })
 	for _, f := range s.Unsettled {
 		if f.Race != nil {

@@ -15,13 +15,13 @@ import (
 )
 
 // replayKnownRaces asks which races of the memory the selected tests still have. reference is the run without faults.
-func (s *suiteSearch) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) {
+func (rc *recall) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) {
 	var replays []loop.Task
-	for _, known := range s.recall.unasked {
-		if s.selects(known.Race.Schedule, reference) {
-			replays = append(replays, func(t *loop.T) { s.replayKnownRace(t, known) })
+	for _, known := range rc.unasked {
+		if rc.selects(known.Race.Schedule, reference) {
+			replays = append(replays, func(t *loop.T) { rc.replayKnownRace(t, known) })
 		} else {
-			s.recall.memory.Forget(known.Trials) // any of them that is in this plan shows the race again
+			rc.memory.Forget(known.Trials) // any of them that is in this plan shows the race again
 		}
 	}
 	t.All(replays...)
@@ -29,7 +29,8 @@ func (s *suiteSearch) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) 
 
 // selects reports whether the user's filters leave all tests of a schedule, and whether its last test passes without faults.
 // That test may also be a subtest that only a fault starts, unless a filter could exclude it.
-func (s *suiteSearch) selects(schedule races.Schedule, reference *suite.SuiteResult) bool {
+func (rc *recall) selects(schedule races.Schedule, reference *suite.SuiteResult) bool {
+	s := rc.search
 	hasRun := func(e races.FaultedTest) bool {
 		test := reference.Test(e.Name)
 		return test != nil && test.State != wire.Skipped
@@ -42,7 +43,8 @@ func (s *suiteSearch) selects(schedule races.Schedule, reference *suite.SuiteRes
 
 // replayKnownRace runs the schedule of a known race. If that fails as before and the race is current, the race enters the report
 // as it is. Any other failure is analysed like that of a round.
-func (s *suiteSearch) replayKnownRace(t *loop.T, known memory.KnownRace) {
+func (rc *recall) replayKnownRace(t *loop.T, known memory.KnownRace) {
+	s := rc.search
 	schedule := known.Race.Schedule
 	runner := s.runner.For(races.OfKnownRaces)
 	r := runner.One(t, s.Suite.Case(schedule.Seed, schedule.Plan()))
@@ -52,20 +54,20 @@ func (s *suiteSearch) replayKnownRace(t *loop.T, known memory.KnownRace) {
 	of := planning.SearchRound{Number: max(known.Race.First, 1), Seed: schedule.Seed, Plan: schedule.Plan(), Kind: kinds.Of(schedule).Name()}
 	of.IsNarrowed = len(r.Order) == 0 // a search leaves out Go tests, but never reorders them
 	test := failingAgain(&known.Race, r)
-	isCurrent := s.recall.memory.IsCurrent(s.Suite, known) && known.Race.Kubernetes == r.Kubernetes.Version
+	isCurrent := rc.memory.IsCurrent(s.Suite, known) && known.Race.Kubernetes == r.Kubernetes.Version
 	switch {
 	case test != nil && isCurrent:
-		s.adopt(known.Race, newSuspect(of, r, test, false))
-		s.recall.failed = append(s.recall.failed, failedTrials{known.Trials, []string{races.SiteOf(test.Test, test.Failure)}})
+		rc.adopt(known.Race, newSuspect(of, r, test, false))
+		rc.failed = append(rc.failed, failedTrials{known.Trials, []string{races.SiteOf(test.Test, test.Failure)}})
 	case needsItsFaults(t, runner, schedule, r):
-		s.recall.noteTrials(known.Trials, r.Test(schedule.Last().Name), r, s.mayFailForOthers)
+		rc.noteTrials(known.Trials, r.Test(schedule.Last().Name), r)
 		s.examine(t, of, r)
 	case t.Stopped():
 		return
 	default:
-		s.recall.memory.Forget(known.Trials) // another delay may still show the race
+		rc.memory.Forget(known.Trials) // another delay may still show the race
 	}
-	s.recall.unasked = slices.DeleteFunc(slices.Clone(s.recall.unasked), func(other memory.KnownRace) bool { return other.Race.ID == known.Race.ID })
+	rc.unasked = slices.DeleteFunc(slices.Clone(rc.unasked), func(other memory.KnownRace) bool { return other.Race.ID == known.Race.ID })
 }
 
 // failingAgain returns the race's test with its failure in a run, or nil if that failure is not the race's.
@@ -104,7 +106,8 @@ func needsItsFaults(t *loop.T, runner *analysis.SuiteRunner, schedule races.Sche
 }
 
 // adopt enters a race without an analysis, and lets the backlog recognize its repeats as it would after one.
-func (s *suiteSearch) adopt(race races.Race, found *suspect) {
+func (rc *recall) adopt(race races.Race, found *suspect) {
+	s := rc.search
 	race.SetFailure(found.Test.Failure)
 	race.Runs = 1
 	s.Races = append(s.Races, &race)

@@ -49,7 +49,7 @@ func Run(ctx context.Context, suites []*suite.BuiltSuite, o Options) ([]*races.S
 		for _, s := range suites {
 			one := newSearch(s, o)
 			if m := o.Memories[s]; m != nil {
-				one.beginRecall(m)
+				one.recall = newRecall(one, m)
 			}
 			searches = append(searches, one)
 			if len(suites) > 1 {
@@ -154,8 +154,7 @@ func (s *suiteSearch) hasBudget() bool {
 
 // prepare makes the reference run, and reports whether any test can be searched.
 func (s *suiteSearch) prepare(t *loop.T) bool {
-	r := s.withoutFatalTests(t, s.reference(t))
-	r = s.withinFocus(t, r)
+	r := referenceRuns{s}.choose(t)
 	if r == nil {
 		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
 		return false
@@ -214,7 +213,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	}
 	checkUnits(t, s)
 	if s.recall != nil {
-		s.replayKnownRaces(t, r)
+		s.recall.replayKnownRaces(t, r)
 		s.rounds.follow(s.recall.cohorts())
 	}
 	if s.options.Probes {
@@ -299,7 +298,7 @@ func (s *suiteSearch) planTrials(test *suite.TestRun, r *suite.SuiteResult) (has
 		count.Planned += len(trials)
 		s.Trials[name] = count
 		if s.recall != nil {
-			s.recall.plan(trials, s.options)
+			s.recall.plan(trials)
 		}
 		if s.variedBy[name] == nil {
 			s.variedBy[name] = map[string]bool{}
@@ -314,27 +313,6 @@ func (s *suiteSearch) planTrials(test *suite.TestRun, r *suite.SuiteResult) (has
 // other tests is drawn.
 func dependsOnChance(test *suite.TestRun) bool {
 	return test.Sync == nil || test.Sync.Draws || test.Sync.IsParallel || test.Kind == wire.Spec
-}
-
-// reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
-func (s *suiteSearch) reference(t *loop.T) *suite.SuiteResult {
-	run := func(tests []string) *suite.SuiteResult {
-		s.rounds.tests = tests
-		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
-		return s.withoutSlowTests(t, suite.FaultPlan{SearchSettings: settings, KeepsPassed: true})
-	}
-	g := s.options.Goal
-	if g == nil {
-		return run(nil)
-	}
-	r := runquery.WithFailedAttempts(run(g.Tests)) // the log may show any attempt
-	if r == nil {
-		return nil
-	}
-	if _, earlier := positionOfGoal(g, r.Order); len(earlier) > 0 && cmp.Or(r.Test(g.TestName()), new(suite.TestRun)).Failure != nil {
-		return runquery.WithFailedAttempts(run(testsAfter(g, earlier)))
-	}
-	return r
 }
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
@@ -404,14 +382,8 @@ func (s *suiteSearch) countTrials(of planning.SearchRound, test *suite.TestRun, 
 	count.Tried += len(tried)
 	s.Trials[of.Kind] = count
 	if s.recall != nil {
-		s.recall.noteTrials(tried, test, r, s.mayFailForOthers)
+		s.recall.noteTrials(tried, test, r)
 	}
-}
-
-// mayFailForOthers reports whether the failure of a test may come from the trial of any other, because it has no trial of its
-// own: a set-up, a clean-up or an unvaried subtest.
-func (s *suiteSearch) mayFailForOthers(test *suite.TestRun) bool {
-	return !s.rounds.IsSearched(test.Name) && !s.knowledge.IsBroken[test.Test]
 }
 
 // conclude completes the report when all tasks have ended.
@@ -430,7 +402,7 @@ func (s *suiteSearch) conclude() *races.SuiteReport {
 		listOnce(&s.SuiteReport)
 	}
 	if s.recall != nil {
-		s.concludeRecall()
+		s.recall.conclude()
 	}
 	s.Suite = s.given
 	return &s.SuiteReport

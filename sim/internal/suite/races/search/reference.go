@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,15 +9,47 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
+
+// referenceRuns makes the runs without faults from which a search learns which tests it can search.
+type referenceRuns struct{ search *suiteSearch }
+
+// choose returns the reference run, or nil if the search has ended.
+func (runs referenceRuns) choose(t *loop.T) *suite.SuiteResult {
+	return runs.withinFocus(t, runs.withoutFatalTests(t, runs.reference(t)))
+}
+
+// reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
+func (runs referenceRuns) reference(t *loop.T) *suite.SuiteResult {
+	s := runs.search
+	run := func(tests []string) *suite.SuiteResult {
+		s.rounds.tests = tests
+		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
+		return runs.withoutSlowTests(t, suite.FaultPlan{SearchSettings: settings, KeepsPassed: true})
+	}
+	g := s.options.Goal
+	if g == nil {
+		return run(nil)
+	}
+	r := runquery.WithFailedAttempts(run(g.Tests)) // the log may show any attempt
+	if r == nil {
+		return nil
+	}
+	if _, earlier := positionOfGoal(g, r.Order); len(earlier) > 0 && cmp.Or(r.Test(g.TestName()), new(suite.TestRun)).Failure != nil {
+		return runquery.WithFailedAttempts(run(testsAfter(g, earlier)))
+	}
+	return r
+}
 
 // minTestTime spares the tests of a search with very little time from being called slow.
 const minTestTime = 2 * time.Second
 
 // withoutSlowTests makes a run without faults. A test that takes half of the remaining time would leave none for a round,
 // so the run is repeated without that test. The result is nil if the search has ended.
-func (s *suiteSearch) withoutSlowTests(t *loop.T, plan suite.FaultPlan) *suite.SuiteResult {
+func (runs referenceRuns) withoutSlowTests(t *loop.T, plan suite.FaultPlan) *suite.SuiteResult {
+	s := runs.search
 	for {
 		attempt := plan
 		if !s.options.Deadline.IsZero() {
@@ -27,7 +60,7 @@ func (s *suiteSearch) withoutSlowTests(t *loop.T, plan suite.FaultPlan) *suite.S
 			return r
 		}
 		test := r.Test(r.SlowTest)
-		if test == nil || !s.canSkip(test) {
+		if test == nil || !runs.canSkip(test) {
 			return r
 		}
 		s.runner.AccountFor(r)
@@ -36,17 +69,19 @@ func (s *suiteSearch) withoutSlowTests(t *loop.T, plan suite.FaultPlan) *suite.S
 	}
 }
 
-func (s *suiteSearch) canSkip(test *suite.TestRun) bool {
+func (runs referenceRuns) canSkip(test *suite.TestRun) bool {
+	s := runs.search
 	return test.Kind != wire.SuiteNode && !test.HasSpecs && !slices.Contains(s.runner.Fatal, test.Name)
 }
 
 // withoutFatalTests reports the tests that hang or crash in the reference run, and repeats that run without them, so that
 // the later tests are searched too. r and the result are nil if the search has ended.
-func (s *suiteSearch) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
+func (runs referenceRuns) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
+	s := runs.search
 	cannotSkip := func(test *suite.TestRun) bool {
 		// A goroutine that an earlier test has left behind would crash during each following test in turn.
 		crashesAgain := slices.ContainsFunc(s.Broken, func(f races.Failed) bool { return f.Failure.IsCrash && analysis.SameFailure(test.Failure, &f.Failure) })
-		return crashesAgain || !s.canSkip(test)
+		return crashesAgain || !runs.canSkip(test)
 	}
 	for r != nil && len(r.EndedBy) > 0 && !slices.ContainsFunc(r.EndedBy, cannotSkip) {
 		for _, test := range r.EndedBy {
@@ -54,7 +89,7 @@ func (s *suiteSearch) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *suite.
 			s.noteBroken(t, r, test)
 		}
 		s.fileDataRaces(t, s.referenceRound(), r)
-		r = s.reference(t)
+		r = runs.reference(t)
 	}
 	return r
 }
