@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -57,6 +58,14 @@ func (o *Operation) IsWrite() bool { return engine.IsWrite(o.Point.Verb) }
 
 // ByTest reports whether the test itself makes the request or the read.
 func (o *Operation) ByTest() bool { return o.Actor == wire.ActorTest }
+
+// Allows reports whether a search may give the operation a fault. Anything may be late, and an informer survives the end of its watch.
+func (o *Operation) Allows(f engine.Fault) bool {
+	if _, closesWatch := f.Effect.(fault.Break); closesWatch {
+		return o.IsEvent()
+	}
+	return o.MayFail() || !IsError(f)
+}
 
 // MayFail reports whether a fault may fail the operation: only a controller's write, which its queue can retry.
 func (o *Operation) MayFail() bool {

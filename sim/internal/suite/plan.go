@@ -54,7 +54,7 @@ type FaultPlan struct {
 // A Rule returns the fault of an operation that has just been raised, without its Point. It returns the zero value for none.
 type Rule func(*Operation) engine.Fault
 
-// IsError reports whether a fault fails a request, as opposed to making something late.
+// IsError reports whether a fault fails a request or closes a watch, as opposed to making something late.
 func IsError(f engine.Fault) bool {
 	_, isLate := f.Effect.(fault.LateReply)
 	return f.Effect != nil && !isLate

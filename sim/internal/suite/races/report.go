@@ -160,6 +160,7 @@ const (
 	OfStalls   KindName = "stalls"
 	OfClock    KindName = "clock"
 	OfVersions KindName = "versions"
+	OfRelists  KindName = "relists"
 )
 
 // These stand for the other uses of a search's time in SuiteReport.Yields. They have no trials.

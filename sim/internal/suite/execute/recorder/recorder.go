@@ -253,7 +253,7 @@ func (r *RunRecorder) chooseFault(s *testRecord, o *suite.Operation) {
 	if s.rule != nil && !isListed {
 		f = s.rule(o)
 	}
-	isAllowed := r.FailsAny || o.MayFail() || !suite.IsError(f)
+	isAllowed := r.FailsAny || o.Allows(f)
 	if f != (engine.Fault{}) && isAllowed {
 		f.Point = point
 		o.Fault = f

@@ -26,6 +26,8 @@ type ControlVerdict struct {
 	IsOfState bool
 	// LosesWakeUp reports that the test passes if every key is enqueued again.
 	LosesWakeUp bool
+	// NeedsEveryEvent reports that the test passes if a watch is only late, instead of losing events.
+	NeedsEveryEvent bool
 	// FatalLine, if set, is where the code under test ends the process.
 	FatalLine wire.StackLine
 	// ForID, if set, is the verdict that this one corrects. The ID digests that one, because baselines have that ID.

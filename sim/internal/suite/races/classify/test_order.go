@@ -12,7 +12,7 @@ import (
 // doubtTestOrder reviews a run in which only the events of the test's own writes are late. A test often plays another
 // controller, or two users, so production may never have that order, or may rightly end in another state after it.
 func doubtTestOrder(run []*suite.Operation, blame analysis.ControlVerdict) (_ analysis.ControlVerdict, ok bool) {
-	if !runquery.DelaysOnlyTestWrites(run) {
+	if !runquery.DelaysOnlyTestWrites(run) || blame.NeedsEveryEvent {
 		return analysis.ControlVerdict{}, false
 	}
 	if !blame.LosesWakeUp {

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// FaultsOf returns RealCase.Faults for a schedule. The error names a fault that no search of a suite uses.
+// FaultsOf returns RealCase.Faults for a schedule. The error names a fault that only the simulation can impose, such as a relist.
 func FaultsOf(s races.Schedule) (all []wire.Fault, _ error) {
 	for _, e := range s.Entries {
 		for _, f := range e.Faults {

@@ -111,11 +111,10 @@ func similarOperations(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 
 // onOtherKinds returns the operations that would resemble a fault's if they had its kind. The first of each name come first.
 func onOtherKinds(f engine.Fault, t *suite.TestRun) []*suite.Operation {
-	allowsEffect := func(o *suite.Operation) bool { return o.MayFail() || !suite.IsError(f) }
 	all := runquery.Filter(t.Operations, func(o *suite.Operation) bool {
 		areBothWrites := o.IsWrite() && engine.IsWrite(f.Verb())
 		sameType := o.Point.Verb == f.Verb() || areBothWrites
-		takesFault := !runquery.HasFault(o) && allowsEffect(o)
+		takesFault := !runquery.HasFault(o) && o.Allows(f)
 		return o.Point.Process == f.Process() && sameType && takesFault && !runquery.Resembles(f)(o)
 	})
 	slices.SortStableFunc(all, func(a, b *suite.Operation) int { return a.Point.N - b.Point.N })
