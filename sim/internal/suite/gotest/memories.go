@@ -15,15 +15,15 @@ import (
 // time, so a problem with one costs a line on standard error, and never the verdict.
 func openMemories(o *Options, built []*suite.BuiltSuite) (all map[*suite.BuiltSuite]*memory.SearchMemory, save func()) {
 	all = map[*suite.BuiltSuite]*memory.SearchMemory{}
-	program, _ := bundle.Version() // without a version, a known finding survives an upgrade as a saved one does
+	version, _ := bundle.Version() // the test binary holds most of the code that an upgrade changes
 	root, noCache := diskcache.Root()
 	var stores []*memory.Store
 	for _, s := range built {
 		if noCache != nil {
-			all[s] = memory.New(program)
+			all[s] = memory.New(s, version)
 			continue
 		}
-		store := memory.Open(filepath.Join(root, diskcache.Searches), s, program)
+		store := memory.Open(filepath.Join(root, diskcache.Searches), s, version)
 		if store.Discarded != nil {
 			console.Say(o.Stderr, fmt.Sprintf("discarding a damaged or foreign memory of earlier searches of %s, which costs only time: %v", s.Package(), store.Discarded[0]))
 		}

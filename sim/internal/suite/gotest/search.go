@@ -143,7 +143,7 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suit
 }
 
 func selectsTests(r *races.SuiteReport) bool {
-	if r.NoVerdict != "" || len(r.Races)+len(r.Broken)+len(r.Retried) > 0 {
+	if r.NoVerdict != "" || len(r.Races)+len(r.Broken)+len(r.Retried)+len(r.TooSlow) > 0 {
 		return true
 	}
 	hasPassingTests := findings.HasTrials(r) || r.Rounds+len(r.Unvaried) > 0

@@ -7,18 +7,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
-// scheduledOf returns an entry as a file holds it. The faults of the resource version have a field of their own, because
-// each item of a schedule needs a delay or an effect.
+// scheduledOf returns an entry as a file holds it.
 func scheduledOf(e races.FaultedTest) scheduled {
-	s := scheduled{Test: text(e.Name)}
-	for _, f := range e.Faults {
-		if write, isOfVersion := suite.WriteAfterDigit(f); isOfVersion {
-			s.Digits = append(s.Digits, write)
-		} else {
-			s.Schedule = append(s.Schedule, f)
-		}
-	}
-	return s
+	writes, others := e.DivideFaults()
+	return scheduled{Test: text(e.Name), Schedule: others, Digits: writes}
 }
 
 // digits declares the field scheduled.Digits.

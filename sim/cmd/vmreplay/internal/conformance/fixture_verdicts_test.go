@@ -42,6 +42,7 @@ var realFixtures = []realFixture{
 		leftOut: map[string]string{"TestSettingsOfMakefile": "it needs the build tag of the fixture's Makefile, and uses no server"},
 	},
 	{folder: "testdata/blame", leftOut: map[string]string{"TestMapFunction": "it has a race, which a real server decides at random"}},
+	{folder: "testdata/busyperiod"},
 	{folder: "testdata/crashes", env: []string{"FIXED=all"}},
 	{folder: "testdata/dataraces"},
 	{folder: "testdata/droppederror"},
@@ -51,6 +52,7 @@ var realFixtures = []realFixture{
 	},
 	{folder: "testdata/hostiletext", leftOut: map[string]string{"TestText": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
+	{folder: "testdata/latectx", leftOut: map[string]string{"TestLateContext": "it has a race, which the scheduler of stock Go decides at random"}},
 	{
 		folder: "testdata/lookalikes", args: []string{"-ginkgo.label-filter=sound || advice"},
 		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},
@@ -67,6 +69,7 @@ var realFixtures = []realFixture{
 	},
 	{folder: "testdata/probes"},
 	{folder: "testdata/races", env: []string{"FIXED=all"}},
+	{folder: "testdata/relists", env: []string{"FIXED=1"}},
 	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
 	{folder: "testdata/shardhides", failing: []string{"TestSecond"}},
 	{folder: "testdata/stamps", args: []string{"-ginkgo.skip=the object before"}}, // that spec has a race, which the real clock decides

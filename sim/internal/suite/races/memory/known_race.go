@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 
@@ -11,54 +12,80 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A KnownRace is a failure that a search has seen.
 type KnownRace struct {
-	// Race lacks the message of its failure, which the next replay gives again.
+	// Race has only the lines of its failure. The next replay gives the rest again.
 	Race races.Race
 	// Basis digests Race and all that its analysis rests on. It is empty if that analysis is unfinished.
 	Basis string
 	// Trials have failed because of the race. They are due again when its schedule passes.
 	Trials []planning.TrialKey
+	// Passes counts the replays that have passed since the last one that has failed.
+	Passes int
 }
 
-// KnownRaceOf returns the entry for a race of a suite.
-func (m *SearchMemory) KnownRaceOf(s *suite.BuiltSuite, r *races.Race, trials []planning.TrialKey) KnownRace {
-	known := KnownRace{Race: *r, Trials: trials}
-	known.Race.Failure.Message = ""
+// maxPasses is how many searches replay a race that seems to be fixed. The next search may be of another branch, or may have
+// other flags, and must then still report the race.
+const maxPasses = 10
+
+// AfterPass returns the entry of a race whose schedule has passed, and whether that entry is worth keeping.
+func (k KnownRace) AfterPass() (_ KnownRace, isKept bool) {
+	k.Trials = nil
+	k.Passes++
+	return k, k.Passes < maxPasses
+}
+
+// KnownRaceOf returns the entry for a race. The texts that may quote the suite are masked.
+func (m *SearchMemory) KnownRaceOf(r *races.Race, trials []planning.TrialKey) KnownRace {
+	race := *r
+	race.Failure = wire.FailedAssertion{Place: r.Failure.Place, Stack: r.Failure.Stack, DataRace: r.Failure.DataRace}
+	race.Evidence = masked(r.Evidence)
+	race.Waits = masked(r.Waits)
+	race.Sides = slices.Clone(r.Sides)
+	for i, side := range race.Sides {
+		race.Sides[i].Text = mask.Foreign(side.Text)
+	}
+	known := KnownRace{Race: race, Trials: trials}
 	if !r.IsUnfinished {
-		known.Basis = m.basisOf(s, &known.Race)
+		known.Basis = m.basisOf(&race)
 	}
 	return known
 }
 
-// IsCurrent reports whether the analysis of a known race still holds if its schedule fails as before. The ID and the lines
-// of a race come from the files that it names, so an edit of any of those calls for a new analysis.
-func (m *SearchMemory) IsCurrent(s *suite.BuiltSuite, known KnownRace) bool {
-	return known.Basis == m.basisOf(s, &known.Race)
+func masked(texts []string) (all []string) {
+	for _, text := range texts {
+		all = append(all, mask.Foreign(text))
+	}
+	return all
 }
 
-func (m *SearchMemory) basisOf(s *suite.BuiltSuite, r *races.Race) string {
+// IsCurrent reports whether the analysis of a known race still holds if its schedule fails as before. An edit of any code in
+// the binary may change the class, even if the same assertion fails.
+func (m *SearchMemory) IsCurrent(known KnownRace) bool {
+	return m.code != "" && known.Basis == m.basisOf(&known.Race)
+}
+
+func (m *SearchMemory) basisOf(r *races.Race) string {
 	digest := sha256.New()
-	fmt.Fprintln(digest, m.program, s.Fakes)
+	fmt.Fprintln(digest, m.code)
 	_ = json.NewEncoder(digest).Encode(r) // Save reports a race that cannot be encoded
-	for _, file := range filesOf(r) {
-		text, _ := os.ReadFile(s.Module.Absolute(file)) // a file that is gone has another digest
-		fmt.Fprintf(digest, "%x\n", sha256.Sum256(text))
-	}
 	return fmt.Sprintf("%x", digest.Sum(nil))
 }
 
-// filesOf returns the files of all lines that a race names.
-func filesOf(r *races.Race) (files []string) {
-	lines := slices.Concat([]wire.StackLine{r.Failure.Place, r.Cause}, r.Failure.Stack, r.AlsoAt)
-	for _, side := range r.Sides {
-		lines = append(lines, side.Stack...)
+// codeOf digests what runs when a version of vmreplay searches a suite. It returns "" if the binary cannot be read.
+func codeOf(s *suite.BuiltSuite, version string) string {
+	binary, err := os.Open(s.Binary)
+	if err != nil {
+		return ""
 	}
-	for _, line := range lines {
-		files = append(files, line.File)
+	defer binary.Close()
+	digest := sha256.New()
+	fmt.Fprintln(digest, version, s.Fakes)
+	if _, err := io.Copy(digest, binary); err != nil {
+		return ""
 	}
-	slices.Sort(files)
-	return slices.Compact(files)
+	return fmt.Sprintf("%x", digest.Sum(nil))
 }

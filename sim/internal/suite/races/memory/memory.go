@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
@@ -21,13 +22,13 @@ type SearchMemory struct {
 	// Races holds the failures that those searches have seen, the latest first.
 	Races []KnownRace
 
-	// program identifies this build of vmreplay, because another build may analyse a failure differently.
-	program string
+	// code is the codeOf the present search.
+	code string
 }
 
-// New returns the memory of a suite that no search has seen. program is the version of vmreplay.
-func New(program string) *SearchMemory {
-	return &SearchMemory{Tried: map[planning.TrialKey]int{}, program: program}
+// New returns the memory of a suite that no search has seen. version is that of vmreplay.
+func New(s *suite.BuiltSuite, version string) *SearchMemory {
+	return &SearchMemory{Tried: map[planning.TrialKey]int{}, code: codeOf(s, version)}
 }
 
 // A Cohort holds the trials that one search has run last, or those that none has run.

@@ -46,10 +46,10 @@ func nameOf(s *suite.BuiltSuite) string {
 	return name
 }
 
-// Open reads the memory of a suite from its folder in root, which need not exist. program is the version of vmreplay.
-func Open(root string, s *suite.BuiltSuite, program string) *Store {
+// Open reads the memory of a suite from its folder in root, which need not exist. version is that of vmreplay.
+func Open(root string, s *suite.BuiltSuite, version string) *Store {
 	name := nameOf(s)
-	st := &Store{Memory: New(program), suite: name, dir: filepath.Join(root, fmt.Sprintf("%.12x", sha256.Sum256([]byte(name))))}
+	st := &Store{Memory: New(s, version), suite: name, dir: filepath.Join(root, fmt.Sprintf("%.12x", sha256.Sum256([]byte(name))))}
 	// A search that ends meanwhile replaces the listed files with one that only another listing shows.
 	for isComplete := false; !isComplete; {
 		isComplete = st.readNewFiles()

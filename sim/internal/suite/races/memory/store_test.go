@@ -6,10 +6,14 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
@@ -87,8 +91,39 @@ func TestADamagedOrForeignFileIsDiscardedOnce(t *testing.T) {
 	}
 }
 
+func TestAKnownRaceKeepsEveryKindOfFaultAndNoCredential(t *testing.T) {
+	root, s := t.TempDir(), newSuite(t)
+	s.Binary = filepath.Join(s.Module.Dir, "go.mod")
+	const write, credential = "controller: update Pod #1", "password=correct-horse-battery"
+	race := &races.Race{ID: "12345678", Evidence: []string{credential}, Sides: []races.RaceSide{{Text: credential}}}
+	race.Failure = wire.FailedAssertion{Message: credential}
+	race.Schedule.Entries = []races.FaultedTest{{Name: "TestA"}, {Name: "spec", Faults: fault.Schedule{
+		{Point: write, Delay: time.Second, Effect: fault.Status(500)},
+		{Point: "controller: update Pod #2", Effect: fault.LateReply(time.Second)},
+		{Point: "controller: update Pod #3", Effect: fault.Lost(true)},
+		{Point: "controller: update Pod #4", Effect: fault.ConcurrentWrite(true)},
+		{Point: "controller: deliver Pod ADDED #1", Effect: fault.Gone},
+		{Point: wire.SyncPoint{Name: "start in init" + wire.InSetUp, N: 1}.String(), Delay: time.Millisecond},
+		suite.FaultOfClock(wire.ClockFault{ClockPoint: wire.ClockPoint{Event: wire.SecondEnds, Reading: wire.TestStart}, Length: 1500 * time.Microsecond}),
+		suite.DigitBefore(write),
+	}}}
+	st := Open(root, s, "")
+	st.Memory.Races = []KnownRace{st.Memory.KnownRaceOf(race, nil)}
+	try(t, st, 1)
+	again := Open(root, s, "")
+	if again.Discarded != nil {
+		t.Fatal(again.Discarded)
+	}
+	known := again.Memory.Races[0]
+	racestest.ExpectEqual(t, "schedule", known.Race.Schedule, race.Schedule)
+	racestest.ExpectEqual(t, "it is current", again.Memory.IsCurrent(known), true)
+	racestest.ExpectEqual(t, "it is current for another vmreplay", Open(root, s, "later").Memory.IsCurrent(known), false)
+	text, _ := os.ReadFile(st.read[0])
+	racestest.ExpectEqual(t, "the file has the credential", strings.Contains(string(text), "correct-horse"), false)
+}
+
 func TestAFullMemoryDropsItsOldestEntries(t *testing.T) {
-	m := New("")
+	m := New(newSuite(t), "")
 	for key := range maxTrials + 1 {
 		m.Tried[planning.TrialKey(key)] = 2
 	}

@@ -48,6 +48,8 @@ type SearchRound struct {
 	IsRest bool
 	// IsNarrowed reports that the round leaves out the tests in which it has nothing to vary.
 	IsNarrowed bool
+	// IsKnown reports that the round replays a failure of an earlier search.
+	IsKnown bool
 	// WasStuck reports that an earlier part of the round had no verdict.
 	WasStuck bool
 }

@@ -124,6 +124,9 @@ func (s *suiteSearch) file(t *loop.T, found *suspect) {
 // deservesAnalysis reports whether a suspect may show something new. A stall that fails an explained line does not: it is
 // most likely another way to the same order.
 func (s *suiteSearch) deservesAnalysis(found *suspect) bool {
+	if found.isKnown {
+		return true
+	}
 	isExplained := s.explained[races.SiteOf(found.Test.Test, found.Test.Failure)] != nil
 	isNewDeadlock := found.Test.Failure.Deadlock != nil && s.analysed[found.symptom] == 0
 	mayBeAnotherWay := found.Schedule.HasStalls() || found.IsNarrowed

@@ -19,8 +19,8 @@ type recall struct {
 	share []planning.TrialKey
 	// failed holds the trials that count as tried only once their failures have an answer.
 	failed []failedTrials
-	// unasked holds the known races that this search has not replayed.
-	unasked []memory.KnownRace
+	// kept holds the known races that stay in the memory although this search does not report them.
+	kept []memory.KnownRace
 }
 
 // failedTrials are the trials of a run in which tests have failed. Each site is a races.SiteOf.
@@ -37,7 +37,7 @@ func newRecall(s *suiteSearch, m *memory.SearchMemory) *recall {
 	m.Searches++
 	s.rounds.earlier = m.Rounds
 	s.rounds.FirstDraw = uint64(max(s.options.Shard-1, 0)) * drawsPerShard
-	return &recall{search: s, memory: m, unasked: m.Races}
+	return &recall{search: s, memory: m, kept: m.Races}
 }
 
 // plan notes the trials of a test. Shards divide them by their keys, so that their shares are disjoint whatever each remembers.
@@ -112,9 +112,9 @@ func (rc *recall) conclude() {
 	}
 	m.Races = nil
 	for _, race := range rc.failuresToRemember() {
-		m.Races = append(m.Races, m.KnownRaceOf(s.Suite, race, trialsOfRace[race.ID]))
+		m.Races = append(m.Races, m.KnownRaceOf(race, trialsOfRace[race.ID]))
 	}
-	for _, known := range rc.unasked {
+	for _, known := range rc.kept {
 		isFoundAgain := slices.ContainsFunc(m.Races, func(own memory.KnownRace) bool { return own.Race.ID == known.Race.ID })
 		if !isFoundAgain {
 			m.Races = append(m.Races, known)

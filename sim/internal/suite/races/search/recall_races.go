@@ -16,13 +16,18 @@ import (
 
 // replayKnownRaces asks which races of the memory the selected tests still have. reference is the run without faults.
 func (rc *recall) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) {
+	skipsItself := func(name string) bool {
+		test := reference.Test(name)
+		return test != nil && test.State == wire.Skipped
+	}
 	var replays []loop.Task
-	for _, known := range rc.unasked {
-		if rc.selects(known.Race.Schedule, reference) {
-			replays = append(replays, func(t *loop.T) { rc.replayKnownRace(t, known) })
-		} else {
+	for _, known := range rc.kept {
+		schedule := known.Race.Schedule
+		if !rc.selects(schedule, reference) {
 			rc.memory.Forget(known.Trials) // any of them that is in this plan shows the race again
+			continue
 		}
+		replays = append(replays, func(t *loop.T) { rc.replayKnownRace(t, known, schedule.WithoutTests(skipsItself)) })
 	}
 	t.All(replays...)
 }
@@ -31,49 +36,64 @@ func (rc *recall) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) {
 // That test may also be a subtest that only a fault starts, unless a filter could exclude it.
 func (rc *recall) selects(schedule races.Schedule, reference *suite.SuiteResult) bool {
 	s := rc.search
-	hasRun := func(e races.FaultedTest) bool {
-		test := reference.Test(e.Name)
-		return test != nil && test.State != wire.Skipped
-	}
+	hasBegun := func(e races.FaultedTest) bool { return reference.Test(e.Name) != nil }
 	last := schedule.Last().Name
 	earlier := schedule.Entries[:len(schedule.Entries)-1]
 	mayStartLater := len(earlier) > 0 && !s.isInReference[last] && s.Suite.Filters() == nil && s.runner.Fatal == nil
-	return runquery.HoldsForAll(earlier, hasRun) && (s.rounds.IsSearched(last) || s.isUnvaried[last] || mayStartLater)
+	return runquery.HoldsForAll(earlier, hasBegun) && (s.rounds.IsSearched(last) || s.isUnvaried[last] || mayStartLater)
 }
 
 // replayKnownRace runs the schedule of a known race. If that fails as before and the race is current, the race enters the report
 // as it is. Any other failure is analysed like that of a round.
-func (rc *recall) replayKnownRace(t *loop.T, known memory.KnownRace) {
+func (rc *recall) replayKnownRace(t *loop.T, known memory.KnownRace, schedule races.Schedule) {
 	s := rc.search
-	schedule := known.Race.Schedule
 	runner := s.runner.For(races.OfKnownRaces)
 	r := runner.One(t, s.Suite.Case(schedule.Seed, schedule.Plan()))
 	if r == nil {
 		return
 	}
-	of := planning.SearchRound{Number: max(known.Race.First, 1), Seed: schedule.Seed, Plan: schedule.Plan(), Kind: kinds.Of(schedule).Name()}
+	if !r.HasVerdict() {
+		s.runner.AccountFor(r)
+		denyVerdict(s, "the replay of %s, which an earlier search has found, has no verdict: %s", known.Race.ID, r.Detail)
+		return
+	}
+	of := planning.SearchRound{Number: max(known.Race.First, 1), Seed: schedule.Seed, Plan: schedule.Plan(), Kind: kinds.Of(schedule).Name(), IsKnown: true}
 	of.IsNarrowed = len(r.Order) == 0 // a search leaves out Go tests, but never reorders them
 	test := failingAgain(&known.Race, r)
-	isCurrent := rc.memory.IsCurrent(s.Suite, known) && known.Race.Kubernetes == r.Kubernetes.Version
+	isCurrent := rc.memory.IsCurrent(known) && known.Race.Kubernetes == r.Kubernetes.Version
 	switch {
 	case test != nil && isCurrent:
 		rc.adopt(known.Race, newSuspect(of, r, test, false))
 		rc.failed = append(rc.failed, failedTrials{known.Trials, []string{races.SiteOf(test.Test, test.Failure)}})
-	case needsItsFaults(t, runner, schedule, r):
+	case test != nil && known.Race.IsUnfinished, needsItsFaults(t, runner, schedule, r):
 		rc.noteTrials(known.Trials, r.Test(schedule.Last().Name), r)
 		s.examine(t, of, r)
 	case t.Stopped():
 		return
 	default:
-		rc.memory.Forget(known.Trials) // another delay may still show the race
+		rc.notePass(known)
+		return
 	}
-	rc.unasked = slices.DeleteFunc(slices.Clone(rc.unasked), func(other memory.KnownRace) bool { return other.Race.ID == known.Race.ID })
+	rc.drop(known)
+}
+
+// notePass takes a known race whose schedule has passed. Another delay may still show the race, so its trials are due again.
+func (rc *recall) notePass(known memory.KnownRace) {
+	rc.memory.Forget(known.Trials)
+	rc.drop(known)
+	if later, isKept := known.AfterPass(); isKept {
+		rc.kept = append(rc.kept, later)
+	}
+}
+
+func (rc *recall) drop(known memory.KnownRace) {
+	rc.kept = slices.DeleteFunc(slices.Clone(rc.kept), func(other memory.KnownRace) bool { return other.Race.ID == known.Race.ID })
 }
 
 // failingAgain returns the race's test with its failure in a run, or nil if that failure is not the race's.
 func failingAgain(race *races.Race, r *suite.SuiteResult) *suite.TestRun {
 	test := r.Test(race.Schedule.Last().Name)
-	if test == nil || !r.HasVerdict() {
+	if test == nil {
 		return nil
 	}
 	if analysis.SameFailure(test.Failure, &race.Failure) {
@@ -92,7 +112,7 @@ func failingAgain(race *races.Race, r *suite.SuiteResult) *suite.TestRun {
 // needsItsFaults reports whether a schedule has failed in its run r, and not because its test now builds on one that it lacks.
 func needsItsFaults(t *loop.T, runner *analysis.SuiteRunner, schedule races.Schedule, r *suite.SuiteResult) bool {
 	name := schedule.Last().Name
-	if !r.HasVerdict() || r.Test(name) == nil {
+	if r.Test(name) == nil {
 		return false
 	}
 	if !runquery.FailsIn(r, name) {

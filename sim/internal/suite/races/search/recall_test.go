@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 // continueSearch makes a search whose memory passes through the files of a folder. A budget stands in for its time limit.
 func (m *model) continueSearch(folder string, o Options) (*races.SuiteReport, *memory.SearchMemory) {
 	m.t.Helper()
+	m.Binary = filepath.Join(m.Dir, "model.go")
 	store := memory.Open(folder, m.BuiltSuite, "test")
 	o.Memories = map[*suite.BuiltSuite]*memory.SearchMemory{m.BuiltSuite: store.Memory}
 	r := m.search(o)
@@ -90,7 +92,7 @@ func TestShardsDivideThePlanWhateverEachRemembers(t *testing.T) {
 	racestest.ExpectEqual(t, "most shards with one trial", slices.Max(slices.Collect(maps.Values(shardsOf))), 1)
 }
 
-func TestAKnownRaceCostsOneRunUntilItsFileChanges(t *testing.T) {
+func TestAKnownRaceCostsOneRunUntilTheCodeChanges(t *testing.T) {
 	m, folder := newModel(t, modelSpec{"swallows", swallowingController}), t.TempDir()
 	found, _ := m.continueSearch(folder, Options{Budget: ampleBudget})
 	racestest.ExpectEqual(t, "races", len(found.Races), 1)
@@ -113,11 +115,36 @@ func TestTheTrialsOfARaceThatIsGoneAreDueAgain(t *testing.T) {
 	failed := remembered.Races[0].Trials
 	m.specs[0].body = soundSpec
 	r, remembered := m.continueSearch(folder, Options{Budget: 1})
-	racestest.ExpectEqual(t, "races", len(r.Races)+len(remembered.Races), 0)
+	racestest.ExpectEqual(t, "races", len(r.Races), 0)
 	racestest.ExpectEqual(t, "trials had failed", len(failed) > 0, true)
 	for _, key := range failed {
 		racestest.ExpectEqual(t, "a failed trial counts as run by the first search", remembered.Tried[key] == 1, false)
 	}
+}
+
+func TestARaceThatAnotherBranchLacksIsReportedAgainAtOnce(t *testing.T) {
+	m, folder := newModel(t, modelSpec{"spec", swallowingController}), t.TempDir()
+	found, _ := m.continueSearch(folder, Options{Budget: ampleBudget})
+	m.specs[0].body = soundSpec
+	fixed, _ := m.continueSearch(folder, Options{Budget: ampleBudget})
+	racestest.ExpectEqual(t, "races with the fix", len(fixed.Races), 0)
+	m.specs[0].body = swallowingController
+	again, _ := m.continueSearch(folder, Options{Budget: 1})
+	racestest.ExpectEqual(t, "races without the fix", idsOf(again), idsOf(found))
+	racestest.ExpectEqual(t, "analyses", again.Yields[races.OfAnalyses].Runs, 0)
+}
+
+func TestAKnownRaceWhoseReplayGetsStuckIsKeptAndDeniesTheVerdict(t *testing.T) {
+	m, folder := newModel(t, modelSpec{"spec", swallowingController}), t.TempDir()
+	m.continueSearch(folder, Options{Budget: ampleBudget})
+	r, remembered := m.continueSearch(folder, Options{Budget: 1, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		if c.Plan.Until != "" {
+			return &suite.SuiteResult{Ending: suite.Hung}, nil
+		}
+		return m.run(ctx, c)
+	}})
+	racestest.ExpectEqual(t, "there is a verdict", r.NoVerdict == "", false)
+	racestest.ExpectEqual(t, "known races", len(remembered.Races), 1)
 }
 
 func TestAKnownRaceOfAnUnselectedTestIsKeptAndNotRun(t *testing.T) {

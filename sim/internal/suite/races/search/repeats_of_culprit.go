@@ -27,7 +27,7 @@ func readySuspects(s *suiteSearch) []*suspect {
 // joinKnownRace adds a suspect to the race with its evident culprit, and reports whether there is such a race.
 func joinKnownRace(s *suiteSearch, found *suspect) bool {
 	i := slices.IndexFunc(s.Races, func(r *races.Race) bool { return r.Class == races.TestRace && shareCulprit(r.Culprits, found.culprits) })
-	if i < 0 || s.meetsGoal(found) {
+	if i < 0 || found.isKnown || s.meetsGoal(found) {
 		return false
 	}
 	known := s.Races[i]

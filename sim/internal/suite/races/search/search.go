@@ -199,7 +199,8 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		}
 		return false
 	}
-	if missing := r.NeverStarted(); missing != nil && len(s.Broken) == 0 {
+	isSetAside := func(test wire.Test) bool { return slices.Contains(s.runner.Fatal, test.Name) }
+	if missing := slices.DeleteFunc(r.NeverStarted(), isSetAside); len(missing) > 0 && len(s.Broken) == 0 {
 		s.NoVerdict = fmt.Sprintf("the run without faults has ended before %q started: check that TestMain calls m.Run", missing[0].Name)
 		return false
 	}

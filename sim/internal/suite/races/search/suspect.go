@@ -24,6 +24,8 @@ type suspect struct {
 	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
 	places     []string
 	isRejected bool
+	// isKnown reports that an earlier search has kept the failure apart from all others, so it is no repeat.
+	isKnown bool
 	// culprits holds the cause.EvidentCulprits.
 	culprits []string
 }
@@ -43,6 +45,7 @@ func newSuspect(of planning.SearchRound, r *suite.SuiteResult, test *suite.TestR
 	}
 	s.Schedule.Entries = append(s.Schedule.Entries, races.FaultedTest{Name: test.Name, Faults: test.Faults})
 	s.IsNarrowed = of.IsNarrowed
+	s.isKnown = of.IsKnown
 	s.Group = runquery.GroupOf(test.Name, r.Order)
 	hasErrors := slices.ContainsFunc(test.Faults, suite.IsError)
 	s.line = fmt.Sprint(races.SiteOf(test.Test, test.Failure), hasErrors)
