@@ -2,8 +2,6 @@ package execute
 
 import (
 	"context"
-	"debug/elf"
-	"debug/gosym"
 	"errors"
 	"fmt"
 	"os"
@@ -36,7 +34,7 @@ func watchTestTime(ctx context.Context, c *suite.Invocation, j journal) (_ conte
 		return ctx, func() {}
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
-	limit, binary, module := c.Plan.MaxTestTime, c.Binary, c.Module
+	limit, module := c.Plan.MaxTestTime, c.Module
 	go func() {
 		var test string
 		var since time.Time
@@ -48,7 +46,7 @@ func watchTestTime(ctx context.Context, c *suite.Invocation, j journal) (_ conte
 			case own[0].Test != test || since.IsZero():
 				test, since = own[0].Test, time.Now()
 			case time.Since(since) > limit:
-				cancel(&slowTestError{test, describeSlowTest(own, limit, binary, module)})
+				cancel(&slowTestError{test, describeSlowTest(own, limit, module)})
 			}
 		}
 	}()
@@ -65,39 +63,18 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-func describeSlowTest(own []samples.Sample, limit time.Duration, binary string, module suite.Module) string {
+func describeSlowTest(own []samples.Sample, limit time.Duration, module suite.Module) string {
 	subject := "the start of the test binary"
 	if name := own[0].Test; name != "" {
 		subject = fmt.Sprintf("%q", name)
 	}
-	call, busiest := samples.Busiest(own)
-	text := fmt.Sprintf("%s has not ended after %v, and %s", subject, limit.Round(time.Second), busiest)
-	if file, line := declarationOf(call.Caller, binary); file != "" {
-		text += fmt.Sprintf(" at %s:%d", module.Relative(file), line)
+	busiest, share := samples.Busiest(own)
+	text := fmt.Sprintf("%s has not ended after %v, and %s", subject, limit.Round(time.Second), share)
+	if line := busiest.Line; line.File != "" {
+		line.File = module.Relative(line.File)
+		text += " at " + line.String()
 	}
 	return text
-}
-
-// declarationOf returns the first line of a function. The file is "" unless the binary is in ELF and has that function.
-func declarationOf(function, binary string) (file string, line int) {
-	program, err := elf.Open(binary)
-	if err != nil {
-		return "", 0
-	}
-	defer program.Close()
-	lines, code := program.Section(".gopclntab"), program.Section(".text")
-	if lines == nil || code == nil {
-		return "", 0
-	}
-	data, _ := lines.Data() // a damaged table has no function
-	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, code.Addr))
-	if err != nil {
-		return "", 0
-	}
-	if f := table.LookupFunc(function); f != nil {
-		file, line, _ = table.PCToLine(f.Entry)
-	}
-	return file, line
 }
 
 // noteSlowTest corrects the ending of a run that watchTestTime has interrupted.

@@ -13,6 +13,8 @@ type Sample struct {
 	// Test has begun last, and is "" before the first test.
 	Test string
 	Call SampledCall
+	// Line is that of Call.Caller, or the zero value.
+	Line wire.StackLine
 }
 
 // A SampledCall is the two functions of wire.SampleFormat.
@@ -22,7 +24,7 @@ type SampledCall struct{ Caller, Callee string }
 func Parse(text string) (all []Sample) {
 	for line := range strings.Lines(text) {
 		var s Sample
-		if _, err := fmt.Sscanf(line, wire.SampleFormat, &s.Test, &s.Call.Caller, &s.Call.Callee); err == nil {
+		if _, err := fmt.Sscanf(line, wire.SampleFormat, &s.Test, &s.Call.Caller, &s.Call.Callee, &s.Line.File, &s.Line.Line); err == nil {
 			all = append(all, s)
 		}
 	}
@@ -38,16 +40,16 @@ func OfLastTest(all []Sample) []Sample {
 	return all[first:]
 }
 
-// Busiest returns the call that has the most of some samples, and a clause with its share. There must be a sample.
-func Busiest(all []Sample) (busiest SampledCall, clause string) {
+// Busiest returns a sample of the call that has the most, and a clause with that call's share. There must be a sample.
+func Busiest(all []Sample) (busiest Sample, clause string) {
 	counts := map[SampledCall]int{}
 	for _, s := range all {
 		counts[s.Call]++
-		if counts[s.Call] > counts[busiest] {
-			busiest = s.Call
+		if counts[s.Call] >= counts[busiest.Call] {
+			busiest = s
 		}
 	}
-	return busiest, fmt.Sprintf("%d%% of its real time goes to %s", 100*counts[busiest]/len(all), busiest)
+	return busiest, fmt.Sprintf("%d%% of its real time goes to %s", 100*counts[busiest.Call]/len(all), busiest.Call)
 }
 
 func (c SampledCall) String() string {

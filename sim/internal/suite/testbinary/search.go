@@ -39,8 +39,8 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 // report can change which goroutine runs next.
 func installSearch(h *host, s *wire.SearchSettings, l *queues.LoopWatch) {
 	h.origins = &origins{actors: stacks.ActorCache{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
-	installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.GoTest()}) })
-	h.stalls = stalls.Install(h.scopes, h.journal, s)
+	warming := installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.GoTest()}) })
+	h.stalls = stalls.Install(h.scopes, h.journal, s, warming)
 	installParallel(h, s)
 	installMapOrder(h.journal, s.MapOrder)
 	h.queues = queues.NewStateRecorder(h.journal.Elapsed)

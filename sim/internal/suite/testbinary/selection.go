@@ -24,16 +24,16 @@ var hasOrderHook bool
 // installSelection implements wire.SearchSettings.Tests, Skipped and RepeatsSpecs. It passes the texts of all specs to announce, in Ginkgo's order.
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
-func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) {
+func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) *warmUp {
 	tests := s.Tests
 	skipped := s.Skipped
-	warmUp := func() {}
+	warming := new(warmUp)
 	if !s.AsPlain {
-		warmUp = installWarmUp()
+		warming.install()
 	}
 	filter := sync.OnceFunc(func() { filterSpecs(tests, skipped) }) // the binary has parsed its flags before its first test
 	skipHook = func(name string) bool {
-		warmUp()
+		warming.await()
 		if !hasOrderHook {
 			filter()
 		}
@@ -43,9 +43,9 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 		top, _, _ := strings.Cut(name, "/")
 		return tests != nil && !slices.Contains(tests, name) && !slices.Contains(tests, top+wire.WithSubtests)
 	}
-	beforeFirstSpec = warmUp // for a Ginkgo that does not call orderHook
+	beforeFirstSpec = warming.await // for a Ginkgo that does not call orderHook
 	orderHook = func(groups [][]int, text func(int) string) [][]int {
-		warmUp()
+		warming.await()
 		texts, rank := make([][]string, len(groups)), map[int]int{}
 		for i, group := range groups {
 			for _, spec := range group {
@@ -70,4 +70,5 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 		}
 		return groups
 	}
+	return warming
 }

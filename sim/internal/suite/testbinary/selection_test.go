@@ -45,7 +45,9 @@ func TestSelectionOfSpecs(t *testing.T) {
 func TestOnlyTheFirstTestAfterAStartWaitsForTheCRDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hooktest.NewFakeRuntime()
-		beforeTest := installWarmUp()
+		var w warmUp
+		w.install()
+		beforeTest := w.await
 		hooktest.ExpectEqual(t, "wait before any start", hooktest.TimeOf(beforeTest), 0)
 		hooktest.ExpectEqual(t, "wait in Start", hooktest.TimeOf(onEnvironmentStarted), afterStart)
 		time.Sleep(time.Second)

@@ -18,21 +18,43 @@ var onEnvironmentStarted func()
 // delayed create, during which many tests expect their manager to start. A later test has none.
 const afterStart, beforeNextTest = 3 * time.Second, 2 * time.Second
 
-// installWarmUp returns the function to call before a test begins.
-func installWarmUp() (beforeTest func()) {
-	var started atomic.Int64
+// A warmUp makes the first test after the start of an Environment wait. The zero value makes none wait.
+type warmUp struct {
+	// started is the time of the last start, or 0 once a test has begun to wait for it.
+	started atomic.Int64
+	// These are values of patched.TimerTime: when the wait is due to end, and when the last one has begun and ended.
+	due, began, ended atomic.Int64
+}
+
+func (w *warmUp) install() {
 	onEnvironmentStarted = func() {
 		patched.EnterSimulator()
 		defer patched.LeaveSimulator()
 		time.Sleep(afterStart)
-		started.Store(time.Now().UnixNano())
+		w.started.Store(time.Now().UnixNano())
+		w.due.Store(patched.TimerTime() + int64(beforeNextTest))
 	}
-	return func() {
-		patched.EnterSimulator()
-		defer patched.LeaveSimulator()
-		at := started.Swap(0)
-		if at != 0 {
-			time.Sleep(time.Until(time.Unix(0, at).Add(beforeNextTest)))
-		}
+}
+
+// await must be called before a test begins.
+func (w *warmUp) await() {
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	at := w.started.Swap(0)
+	if at != 0 {
+		w.began.Store(patched.TimerTime())
+		time.Sleep(time.Until(time.Unix(0, at).Add(beforeNextTest)))
+		w.ended.Store(patched.TimerTime())
 	}
+}
+
+// Left implements stalls.WarmUpTimes.
+func (w *warmUp) Left() time.Duration { return time.Duration(max(w.due.Load()-patched.TimerTime(), 0)) }
+
+// JustWaited implements stalls.WarmUpTimes.
+func (w *warmUp) JustWaited() time.Duration {
+	if time.Duration(patched.TimerTime()-w.ended.Load()) >= patched.TimerResolution {
+		return 0
+	}
+	return time.Duration(w.ended.Load() - w.began.Load())
 }

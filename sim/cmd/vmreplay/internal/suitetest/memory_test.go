@@ -44,6 +44,6 @@ func TestASearchContinuesTheEarlierOnes(t *testing.T) {
 
 func TestOneSlowTestDoesNotStopTheSearch(t *testing.T) {
 	prebuilt(t, suiteFixture, "./testdata/busyperiod", "--for=30s", "--budget=1").expect(exitInconclusive,
-		`^no verdict +"TestNothingIsPlanned" has not ended after 15s, and \d+% of its real time goes to sha256.Sum256`,
-		`at testdata/busyperiod/planner.go:28; the search has set it aside`, `^tried +1 schedule of 1 test`, `^not tried .*1 slow test`)
+		`^no verdict +"TestNothingIsPlanned" has not ended after 15s, and \d+% of its real time goes to (wait\.\w+|sha256.Sum256), called by`,
+		`at testdata/busyperiod/planner.go:2[89]; the search has set it aside`, `^tried +1 schedule of 1 test`, `^not tried .*1 slow test`)
 }

@@ -15,7 +15,7 @@ import (
 )
 
 func sample(test, caller, callee string) string {
-	return fmt.Sprintf(wire.SampleFormat, test, caller, callee)
+	return fmt.Sprintf(wire.SampleFormat, test, caller, callee, "", 0)
 }
 
 func TestDescribe(t *testing.T) {

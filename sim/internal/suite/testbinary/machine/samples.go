@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -13,7 +15,7 @@ import (
 )
 
 //go:linkname runningFunctions runtime.vmreplaySample
-var runningFunctions func(pcs []uintptr, functions []string) []string
+var runningFunctions func(pcs []uintptr, functions []string, next int64) []string
 
 // A Sampler writes wire.BinarySettings.SampleFile from outside the bubble. A sample takes no lock and allocates nothing,
 // because a test can count allocations.
@@ -51,15 +53,35 @@ func (s *Sampler) Observe(p wire.TestProgress) {
 }
 
 func (s *Sampler) take() {
-	caller, callee := busyCall(runningFunctions(s.pcs[:], s.functions[:]), s.module)
+	stack := runningFunctions(s.pcs[:], s.functions[:], int64(wire.SampleInterval))
+	caller, callee := busyCall(stack, s.module)
+	file, number := s.lineIn(caller, stack)
 	line := s.line[:0]
-	for _, text := range [...]string{*s.test.Load(), caller, callee} {
+	for _, text := range [...]string{*s.test.Load(), caller, callee, file} {
 		line = strconv.AppendQuote(line, text)
 		line = append(line, ' ')
 	}
-	line[len(line)-1] = '\n'
+	line = strconv.AppendInt(line, int64(number), 10)
+	line = append(line, '\n')
 	_, _ = syscall.Write(s.descriptor, line) // the reader skips a line that is cut off
 	s.timer.Reset(wire.SampleInterval)
+}
+
+// lineIn returns the line at which a function of the sampled stack is. The calls that the compiler has inlined into that function
+// precede it under its name, and FuncForPC would allocate for those.
+func (s *Sampler) lineIn(function string, stack []string) (file string, line int) {
+	i := slices.Index(stack, function)
+	if i < 0 {
+		return "", 0
+	}
+	for i+1 < len(stack) && stack[i+1] == function {
+		i++
+	}
+	f := runtime.FuncForPC(s.pcs[i] - 1)
+	if f == nil {
+		return "", 0
+	}
+	return f.FileLine(s.pcs[i] - 1)
 }
 
 // busyCall reduces a stack, which begins with its innermost function, to the two functions of wire.SampleFormat.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -35,7 +36,11 @@ func TestASampleAllocatesNothing(t *testing.T) {
 	defer syscall.Close(s.descriptor)
 	s.module = "m"
 	stack := []string{"rsa.GenerateKey", "m.renew"}
-	runningFunctions = func([]uintptr, []string) []string { return stack }
+	pc, file, number, _ := runtime.Caller(0)
+	runningFunctions = func(pcs []uintptr, _ []string, _ int64) []string {
+		pcs[1] = pc + 1
+		return stack
+	}
 	s.Observe(wire.TestProgress{Test: hooktest.GoTest("Test\n"), State: wire.Running})
 
 	hooktest.ExpectEqual(t, "allocations", testing.AllocsPerRun(1, s.take), 0)
@@ -43,6 +48,6 @@ func TestASampleAllocatesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	line := fmt.Sprintf(wire.SampleFormat, "Test\n", "m.renew", "rsa.GenerateKey")
+	line := fmt.Sprintf(wire.SampleFormat, "Test\n", "m.renew", "rsa.GenerateKey", file, number)
 	hooktest.ExpectEqual(t, "samples", string(text), line+line) // AllocsPerRun begins with a call that it does not count
 }

@@ -56,13 +56,13 @@ type StallObserver struct {
 }
 
 // Install returns nil for a run that neither surveys nor stalls, which then pays nothing.
-func Install(tests *testscope.TestScopes, entries *journal.JournalFile, settings *wire.SearchSettings) *StallObserver {
+func Install(tests *testscope.TestScopes, entries *journal.JournalFile, settings *wire.SearchSettings, warmUp WarmUpTimes) *StallObserver {
 	if !settings.SurveysStalls && len(settings.Stalls) == 0 && len(settings.Repeats) == 0 {
 		return nil
 	}
 	s := &StallObserver{settings: settings, scopes: tests, journal: entries, places: newPlaces(), helped: map[uint64]bool{}}
 	s.held.journal = entries
-	s.setUp.counts = map[string]int{}
+	s.setUp = setUpStarts{warmUp: warmUp, counts: map[string]int{}}
 	onSync = s.synchronize
 	onTimer = s.setTimer
 	onClock = s.readClock
@@ -126,6 +126,9 @@ func (s *StallObserver) synchronize(operation syncOperation, object unsafe.Point
 	verb := verbsOfOperations[operation]
 	if verb == wire.SyncStart && s.scopes.IsInSetUp() {
 		return s.startInSetUp()
+	}
+	if verb == wire.SyncResume && len(s.setUp.starts) > 0 {
+		s.resumeInSetUp()
 	}
 	test := s.scopes.Current()
 	record := s.recordOf(test)
