@@ -63,7 +63,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-func describeSlowTest(own []samples.Sample, limit time.Duration, module suite.Module) string {
+func describeSlowTest(own []samples.ActivitySample, limit time.Duration, module suite.Module) string {
 	subject := "the start of the test binary"
 	if name := own[0].Test; name != "" {
 		subject = fmt.Sprintf("%q", name)

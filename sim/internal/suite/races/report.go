@@ -71,7 +71,7 @@ type SuiteReport struct {
 	// Trials has an entry for each kind of fault.
 	Trials map[KindName]TrialCount
 	// Progress is the zero value unless the search has had a memory.
-	Progress SearchProgress
+	Progress PlanProgress
 	// Yields says what each kind has cost and found. A process with several rounds counts for the kind of its first.
 	Yields map[KindName]KindYield
 	// Probes is what has become of the probes.
@@ -171,8 +171,8 @@ const (
 	OfAnalyses   KindName = "analyses"
 )
 
-// A SearchProgress says how far all searches of a suite have come together.
-type SearchProgress struct {
+// A PlanProgress says how far all searches of a suite have come together.
+type PlanProgress struct {
 	// Searches includes this search, and EarlierRounds does not include its rounds.
 	Searches, EarlierRounds int
 	// Covered counts the planned trials of this shard that any search has run.

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// A Sample is what a binary was doing at one moment.
-type Sample struct {
+// An ActivitySample is what a binary was doing at one moment.
+type ActivitySample struct {
 	// Test has begun last, and is "" before the first test.
 	Test string
 	Call SampledCall
@@ -21,9 +21,9 @@ type Sample struct {
 type SampledCall struct{ Caller, Callee string }
 
 // Parse skips the lines that are cut off.
-func Parse(text string) (all []Sample) {
+func Parse(text string) (all []ActivitySample) {
 	for line := range strings.Lines(text) {
-		var s Sample
+		var s ActivitySample
 		if _, err := fmt.Sscanf(line, wire.SampleFormat, &s.Test, &s.Call.Caller, &s.Call.Callee, &s.Line.File, &s.Line.Line); err == nil {
 			all = append(all, s)
 		}
@@ -32,7 +32,7 @@ func Parse(text string) (all []Sample) {
 }
 
 // OfLastTest returns the samples since the test of the last one has begun.
-func OfLastTest(all []Sample) []Sample {
+func OfLastTest(all []ActivitySample) []ActivitySample {
 	first := len(all)
 	for first > 0 && all[first-1].Test == all[len(all)-1].Test {
 		first--
@@ -41,7 +41,7 @@ func OfLastTest(all []Sample) []Sample {
 }
 
 // Busiest returns a sample of the call that has the most, and a clause with that call's share. There must be a sample.
-func Busiest(all []Sample) (busiest Sample, clause string) {
+func Busiest(all []ActivitySample) (busiest ActivitySample, clause string) {
 	counts := map[SampledCall]int{}
 	for _, s := range all {
 		counts[s.Call]++

@@ -140,7 +140,7 @@ func TestAFlakeThatIsNotReproducedGetsATimeLimit(t *testing.T) {
 }
 
 func TestTheSummarySaysWhatAllSearchesHaveCovered(t *testing.T) {
-	for progress, pattern := range map[races.SearchProgress]string{
+	for progress, pattern := range map[races.PlanProgress]string{
 		{Searches: 1, Covered: 25}:                     `1 test not tried 75% of the planned faults next run the same command again, which continues`,
 		{Searches: 3, EarlierRounds: 20, Covered: 70}:  `3 searches together have tried 70 of 100 planned faults not tried 30% of the planned faults`,
 		{Searches: 5, EarlierRounds: 40, Covered: 100}: `5 searches together have completed the plan not tried nothing that was planned next the plan is complete`,
@@ -156,7 +156,7 @@ func TestShardsWithMemoriesMergeWhateverTheirRounds(t *testing.T) {
 	for shard, covered := range []int{30, 40} {
 		found := partialSearch()
 		found.Rounds += shard
-		found.Progress = races.SearchProgress{Searches: 2, EarlierRounds: 7, Covered: covered}
+		found.Progress = races.PlanProgress{Searches: 2, EarlierRounds: 7, Covered: covered}
 		limits := findings.Limits{For: time.Minute, Shard: shard + 1, Shards: 2}
 		report := concluded(t, collected(t, found, limits, false, time.Minute)).Reports[0]
 		report.Path = "./till" // each collector has a folder of its own
@@ -176,7 +176,7 @@ func TestShardsWithMemoriesMergeWhateverTheirRounds(t *testing.T) {
 func TestASearchThatReliesOnEarlierOnesCallsNoFindingGone(t *testing.T) {
 	for searches, wantGone := range map[int]int{1: 1, 2: 0} {
 		found := partialSearch()
-		found.Progress = races.SearchProgress{Searches: searches, Covered: 100}
+		found.Progress = races.PlanProgress{Searches: searches, Covered: 100}
 		l := collected(t, found, findings.Limits{For: time.Minute}, false, time.Minute)
 		l.Judging.Baseline = []finding.Known{{ID: "12345678", Scenario: l.Built.Package(), Budget: 1}}
 		if gone := concluded(t, l).Reports[0].Gone; len(gone) != wantGone {

@@ -9,7 +9,7 @@ func TestARelistShowsAControllerThatNeedsEveryEvent(t *testing.T) {
 	const pkg = "./testdata/relists"
 	search := func() testRun { return prebuilt(t, suiteFixture, pkg, "--budget=40") }
 	text, _ := search().expect(exitFailed, `2 new findings`, `^1\. .*bug of the controller`, `^2\. .*bug of the controller`, `the client\s+relists`,
-		`> +\d+ .*// relist: creates`, `> +\d+ .*// relist: tombstone`, `relies\s+on\s+seeing\s+each\s+change`)
+		`publishers.go:37 in Publisher.Reconcile`, `publishers.go:52 in SetupRoster`, `relies\s+on\s+seeing\s+each\s+change`)
 	if again, _ := search().expect(exitFailed); again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)
 	}

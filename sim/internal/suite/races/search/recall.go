@@ -120,7 +120,7 @@ func (rc *recall) conclude() {
 			m.Races = append(m.Races, known)
 		}
 	}
-	s.Progress = races.SearchProgress{Searches: m.Searches, EarlierRounds: m.Rounds, Covered: m.CountTried(rc.share)}
+	s.Progress = races.PlanProgress{Searches: m.Searches, EarlierRounds: m.Rounds, Covered: m.CountTried(rc.share)}
 	m.Rounds += s.Rounds
 }
 

@@ -59,7 +59,7 @@ func TestSearchesTryNewTrialsFirstAndThenTheOldestAlsoAfterEdits(t *testing.T) {
 		r, remembered := m.continueSearch(folder, Options{Budget: budget})
 		planned, tried := r.AllTrials().Planned, r.AllTrials().Tried
 		covered = min(covered+tried, planned)
-		racestest.ExpectEqual(t, "progress", r.Progress, races.SearchProgress{Searches: search, EarlierRounds: budget * (search - 1), Covered: covered})
+		racestest.ExpectEqual(t, "progress", r.Progress, races.PlanProgress{Searches: search, EarlierRounds: budget * (search - 1), Covered: covered})
 		racestest.ExpectEqual(t, "remembered trials", len(remembered.Tried), covered)
 		if search == 1 {
 			first = lastTried(remembered)

@@ -60,7 +60,7 @@ func (RelistKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	asLate := onlyLate(a.Schedule, func(hold time.Duration) time.Duration { return hold + longestBackOff })
 	if a.GetsFurther(a.TestIn(a.Run(asLate))) {
 		v.NeedsEveryEvent = true
-		v.Evidence = append(v.Evidence, "the test passes if the watch is as late and loses no event, so the controller relies on seeing each change, which it also does not after a restart")
+		v.Evidence = append(v.Evidence, "the test passes if the watch is as late and loses no event, so the controller relies on seeing each change, although a restart loses changes too")
 	}
 	return v
 }
