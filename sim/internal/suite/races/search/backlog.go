@@ -32,6 +32,8 @@ type backlog struct {
 	explained map[string]*races.Race
 	// triggers holds the recorded.FaultPlaces of each shrunk failure.
 	triggers [][]string
+	// proven holds the triggers of the races.
+	proven []provenTrigger
 	// urgent counts the analyses in progress that the rounds wait for: those of the reported failure, of data races,
 	// and of open suspects.
 	urgent int
@@ -277,6 +279,9 @@ func (s *suiteSearch) settleUnprovoked(t *loop.T, found *suspect) {
 
 // add adds a race to the report, or to the known race with the same cause.
 func (s *suiteSearch) add(a *analysis.FailureAnalysis, race *races.Race) {
+	if trigger, isWhole := provenTriggerOf(race.ID, a.Schedule, a.Failing, runquery.FaultPlaces(a.Failing)); isWhole && !a.IsCutShort {
+		s.proven = append(s.proven, trigger)
+	}
 	i := slices.IndexFunc(s.Races, func(known *races.Race) bool { return known.ID == race.ID })
 	isFirstProofOfBug := race.Class == races.ControllerBug && !s.hasBug(race.ID)
 	isScheduleToShow := s.options.Goal.IsMetBy(a.Seen.Test.Test, a.Seen.Test.Failure) || isFirstProofOfBug

@@ -137,6 +137,9 @@ func (rc *recall) adopt(race races.Race, found *suspect) {
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
 	s.noteTrigger(found, found.places)
+	if trigger, isWhole := provenTriggerOf(race.ID, race.Schedule, found.Test, found.places); isWhole {
+		s.proven = append(s.proven, trigger)
+	}
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, &race)
 	}
