@@ -55,6 +55,9 @@ type programs struct {
 	// started holds the tick at which each running program started, by process ID.
 	started map[int]int
 	awaited map[int]bool
+	// outputs holds the outputPipes of the programs since pace has begun, and lastEnd the tick at which one has last ended.
+	outputs []string
+	lastEnd int
 	ticks   int
 	pacing  bool
 }
@@ -82,6 +85,7 @@ func InstallPrograms(h journal.Remarker, o *Outside, b *network.Bridge, progress
 		pid, err := guarded(path, args, attr, start)
 		if err == nil {
 			p.started[pid] = p.ticks
+			p.outputs = append(p.outputs, outputPipes(attr)...)
 		}
 		if !p.pacing {
 			p.pacing = true
@@ -144,6 +148,7 @@ func (p *programs) wait(pid int, wait func() (*os.ProcessState, error)) (state *
 		p.block()
 	}
 	delete(p.started, pid)
+	p.lastEnd = p.ticks
 	p.wake() // the readers of the program's output find its end
 	return state, err
 }
@@ -151,7 +156,8 @@ func (p *programs) wait(pid int, wait func() (*os.ProcessState, error)) (state *
 // pace controls virtual time for as long as programs run. At first that time stands still, so that a short program such as
 // kustomize does not change the run. If a program talks to the suite or goes on running, virtual time follows real time.
 func (p *programs) pace() {
-	for len(p.started) > 0 || p.bridge.Connections > 0 {
+	hasWaiters := false
+	for len(p.started) > 0 || p.bridge.Connections > 0 || p.awaitsHeir(hasWaiters) {
 		p.outside.Do(func() { time.Sleep(patched.TimerResolution) })
 		p.ticks++
 		if p.ticks%100 == 0 {
@@ -159,13 +165,29 @@ func (p *programs) pace() {
 			maps.DeleteFunc(p.started, func(pid, _ int) bool { return !p.awaited[pid] && hasEnded(pid) })
 		}
 		p.bridge.Accept()
+		hasWaiters = len(p.waiting) > 0
 		p.wake()
 		if p.bridge.IsUsed || p.anyRunsLong() {
 			time.Sleep(patched.TimerResolution)
 		}
 	}
+	p.wake() // an heir may have ended since the last tick
 	p.bridge.Close()
 	p.pacing = false
+	p.outputs = nil
+}
+
+// awaitsHeir reports whether a goroutine may be waiting for the rest of an ended program's output. An heir that stays for longer
+// than frozenTicks is a daemon, which must not hold the suite to real time.
+func (p *programs) awaitsHeir(hasWaiters bool) bool {
+	const ticksToRead = 2 // by then, a reader has found the end of the output or waits again
+	switch since := p.ticks - p.lastEnd; {
+	case len(p.outputs) == 0 || since > frozenTicks:
+		return false
+	case since < ticksToRead:
+		return true
+	}
+	return hasWaiters && hasHeir(p.outputs)
 }
 
 func (p *programs) anyRunsLong() bool {
