@@ -22,7 +22,7 @@ const afterStart, beforeNextTest = 3 * time.Second, 2 * time.Second
 type warmUp struct {
 	// started is the time of the last start, or 0 once a test has begun to wait for it.
 	started atomic.Int64
-	// These are values of patched.TimerTime: when the wait is due to end, and when the last one has begun and ended.
+	// These are values of timerTime: when the wait is due to end, and when the last one has begun and ended.
 	due, began, ended atomic.Int64
 }
 
@@ -32,7 +32,7 @@ func (w *warmUp) install() {
 		defer patched.LeaveSimulator()
 		time.Sleep(afterStart)
 		w.started.Store(time.Now().UnixNano())
-		w.due.Store(patched.TimerTime() + int64(beforeNextTest))
+		w.due.Store(timerTime() + int64(beforeNextTest))
 	}
 }
 
@@ -42,19 +42,27 @@ func (w *warmUp) await() {
 	defer patched.LeaveSimulator()
 	at := w.started.Swap(0)
 	if at != 0 {
-		w.began.Store(patched.TimerTime())
+		w.began.Store(timerTime())
 		time.Sleep(time.Until(time.Unix(0, at).Add(beforeNextTest)))
-		w.ended.Store(patched.TimerTime())
+		w.ended.Store(timerTime())
 	}
 }
 
 // Left implements stalls.WarmUpTimes.
-func (w *warmUp) Left() time.Duration { return time.Duration(max(w.due.Load()-patched.TimerTime(), 0)) }
+func (w *warmUp) Left() time.Duration { return time.Duration(max(w.due.Load()-timerTime(), 0)) }
 
 // JustWaited implements stalls.WarmUpTimes.
 func (w *warmUp) JustWaited() time.Duration {
-	if time.Duration(patched.TimerTime()-w.ended.Load()) >= patched.TimerResolution {
+	if time.Duration(timerTime()-w.ended.Load()) >= patched.TimerResolution {
 		return 0
 	}
 	return time.Duration(w.ended.Load() - w.began.Load())
+}
+
+// timerTime is patched.TimerTime, or 0 in a run on real envtest, which warms up too but has no bubble.
+func timerTime() int64 {
+	if patched.Goroutine() == 0 {
+		return 0
+	}
+	return patched.TimerTime()
 }
