@@ -93,3 +93,14 @@ func (runs referenceRuns) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *su
 	}
 	return r
 }
+
+// describeLostReference says why a reference run has no verdict.
+func describeLostReference(r *suite.SuiteResult) string {
+	switch {
+	case r.SlowTest != "":
+		return "the run without faults is too slow: " + r.Detail + "; give --for more time"
+	case r.Ending == suite.Abandoned:
+		return "the run without faults has no verdict: " + r.Detail
+	}
+	return "the run without faults got stuck: " + r.Detail
+}

@@ -166,12 +166,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	s.missing = r.Missing
 	if !r.HasVerdict() {
 		s.runner.AccountFor(r)
-		s.NoVerdict = "the run without faults got stuck: " + r.Detail
-		if r.SlowTest != "" {
-			s.NoVerdict = "the run without faults is too slow: " + r.Detail + "; give --for more time"
-		} else if r.Ending == suite.Abandoned {
-			s.NoVerdict = "the run without faults has no verdict: " + r.Detail
-		}
+		s.NoVerdict = describeLostReference(r)
 		return false
 	}
 	s.Kubernetes = r.AllKubernetes()
