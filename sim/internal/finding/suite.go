@@ -25,9 +25,10 @@ type SuiteDetails struct {
 	ClockTrials int `json:"clockTrials,omitempty"`
 	ClocksTried int `json:"clocksTried,omitempty"`
 	// Searches is 0 unless the search has a memory. It then counts this search and those that it continues, and Covered counts
-	// the trials of all kinds that any of them has run.
+	// the trials of all kinds that any of them has run. Current counts those that have had the present test binary.
 	Searches int `json:"searches,omitempty"`
 	Covered  int `json:"covered,omitempty"`
+	Current  int `json:"current,omitempty"`
 	// Probes counts the probes that cover each reading line once, and ProbesTried those of them that have run. FurtherProbes
 	// counts the other probes that have run.
 	Probes        int `json:"probes,omitempty"`
@@ -93,6 +94,7 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	sum.ClocksTried = s.ClocksTried + o.ClocksTried
 	sum.Searches = max(s.Searches, o.Searches)
 	sum.Covered = s.Covered + o.Covered
+	sum.Current = s.Current + o.Current
 	sum.Probes = max(s.Probes, o.Probes)
 	sum.ProbesTried = s.ProbesTried + o.ProbesTried
 	sum.FurtherProbes = s.FurtherProbes + o.FurtherProbes

@@ -21,8 +21,10 @@ const (
 // A Coverage says how far the searches of one command have come with their planned trials, and what the rest would cost.
 // People read "planned faults" for the trials, and "schedules" for the rounds.
 type Coverage struct {
-	// tried includes the trials of the earlier searches that these continue. searches is 0 for searches without a memory.
-	planned, tried, searches int
+	// tried includes the trials that earlier searches have run with the same code, and triedEver those with any code.
+	planned, tried, triedEver int
+	// searches is 0 for searches without a memory.
+	searches int
 	// tests counts the searched tests of all suites.
 	tests int
 	// roundsInAll is the number of rounds with which the suite that needs the most would run all its trials.
@@ -59,7 +61,8 @@ func (c *Coverage) add(r *finding.Report) {
 	planned := PlannedTrials(s)
 	tried := triedTrials(s)
 	if s.Searches > 0 {
-		tried = min(s.Covered, planned)
+		tried = min(s.Current, planned)
+		c.triedEver += min(s.Covered, planned)
 	}
 	c.searches = max(c.searches, s.Searches)
 	c.planned += planned
@@ -81,11 +84,15 @@ func (c Coverage) IsPartial() bool { return c.tried < c.planned }
 
 // Untried returns the share of the trials that have not run. It rounds up, so that a search never seems more complete than it is.
 func (c Coverage) Untried() string {
+	faults := "of the planned faults"
+	if c.triedEver > c.tried {
+		faults += " with the present code"
+	}
 	percentTried := 100 * c.tried / max(c.planned, 1)
 	if percentTried == 0 && c.tried > 0 {
-		return "more than 99% of the planned faults"
+		return "more than 99% " + faults
 	}
-	return fmt.Sprintf("%d%% of the planned faults", 100-percentTried)
+	return fmt.Sprintf("%d%% %s", 100-percentTried, faults)
 }
 
 // IsRemembered reports whether the next search with the same command continues this one.
@@ -96,8 +103,8 @@ func (c Coverage) Together() string {
 	switch {
 	case c.searches < 2 || c.planned == 0:
 		return ""
-	case c.IsPartial():
-		return fmt.Sprintf("%d searches together have tried %d of %d planned faults", c.searches, c.tried, c.planned)
+	case c.triedEver < c.planned:
+		return fmt.Sprintf("%d searches together have tried %d of %d planned faults", c.searches, c.triedEver, c.planned)
 	}
 	return fmt.Sprintf("%d searches together have completed the plan", c.searches)
 }
@@ -106,6 +113,8 @@ func (c Coverage) Together() string {
 func (c Coverage) Advice() string {
 	const again = "run the same command with "
 	switch {
+	case c.IsRemembered() && c.triedEver == c.planned:
+		return "run the same command again, which continues with the faults that were tried longest ago"
 	case c.IsRemembered():
 		return "run the same command again, which continues with the faults that no search has tried"
 	case c.growth == 0:

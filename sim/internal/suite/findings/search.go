@@ -98,6 +98,7 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	r.Interrupted = interrupted || lacksRounds
 	r.Suite.Searches = found.Progress.Searches
 	r.Suite.Covered = found.Progress.Covered
+	r.Suite.Current = found.Progress.Current
 	if r.IsRepeatable() {
 		limits.Budget = r.Budget
 	}

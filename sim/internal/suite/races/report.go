@@ -175,8 +175,8 @@ const (
 type PlanProgress struct {
 	// Searches includes this search, and EarlierRounds does not include its rounds.
 	Searches, EarlierRounds int
-	// Covered counts the planned trials of this shard that any search has run.
-	Covered int
+	// Covered counts the planned trials of this shard that any search has run, and Current those that have had the present binary.
+	Covered, Current int
 }
 
 // A KindYield compares the cost of one kind's runs with their use.

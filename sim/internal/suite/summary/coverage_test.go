@@ -141,9 +141,10 @@ func TestAFlakeThatIsNotReproducedGetsATimeLimit(t *testing.T) {
 
 func TestTheSummarySaysWhatAllSearchesHaveCovered(t *testing.T) {
 	for progress, pattern := range map[races.PlanProgress]string{
-		{Searches: 1, Covered: 25}:                     `1 test not tried 75% of the planned faults next run the same command again, which continues`,
-		{Searches: 3, EarlierRounds: 20, Covered: 70}:  `3 searches together have tried 70 of 100 planned faults not tried 30% of the planned faults`,
-		{Searches: 5, EarlierRounds: 40, Covered: 100}: `5 searches together have completed the plan not tried nothing that was planned next the plan is complete`,
+		{Searches: 1, Covered: 25, Current: 25}:                      `1 test not tried 75% of the planned faults next run the same command again, which continues`,
+		{Searches: 3, EarlierRounds: 20, Covered: 70, Current: 70}:   `3 searches together have tried 70 of 100 planned faults not tried 30% of the planned faults`,
+		{Searches: 6, EarlierRounds: 50, Covered: 100, Current: 20}:  `nothing was found so far .* completed the plan not tried 80% of the planned faults with the present code next .* longest ago`,
+		{Searches: 5, EarlierRounds: 40, Covered: 100, Current: 100}: `5 searches together have completed the plan not tried nothing that was planned next the plan is complete`,
 	} {
 		found := partialSearch()
 		found.Progress = progress
@@ -156,7 +157,7 @@ func TestShardsWithMemoriesMergeWhateverTheirRounds(t *testing.T) {
 	for shard, covered := range []int{30, 40} {
 		found := partialSearch()
 		found.Rounds += shard
-		found.Progress = races.PlanProgress{Searches: 2, EarlierRounds: 7, Covered: covered}
+		found.Progress = races.PlanProgress{Searches: 2, EarlierRounds: 7, Covered: covered, Current: covered}
 		limits := findings.Limits{For: time.Minute, Shard: shard + 1, Shards: 2}
 		report := concluded(t, collected(t, found, limits, false, time.Minute)).Reports[0]
 		report.Path = "./till" // each collector has a folder of its own

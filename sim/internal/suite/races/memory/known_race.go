@@ -21,6 +21,8 @@ type KnownRace struct {
 	Race races.Race
 	// Basis digests Race and all that its analysis rests on. It is empty if that analysis is unfinished.
 	Basis string
+	// Sites holds each races.SiteOf at which the race has failed a test.
+	Sites []string
 	// Trials have failed because of the race. They are due again when its schedule passes.
 	Trials []planning.TrialKey
 	// Passes counts the replays that have passed since the last one that has failed.
@@ -39,7 +41,7 @@ func (k KnownRace) AfterPass() (_ KnownRace, isKept bool) {
 }
 
 // KnownRaceOf returns the entry for a race. The texts that may quote the suite are masked.
-func (m *SearchMemory) KnownRaceOf(r *races.Race, trials []planning.TrialKey) KnownRace {
+func (m *SearchMemory) KnownRaceOf(r *races.Race, sites []string, trials []planning.TrialKey) KnownRace {
 	race := *r
 	race.Failure = wire.FailedAssertion{Place: r.Failure.Place, Stack: r.Failure.Stack, DataRace: r.Failure.DataRace}
 	race.Evidence = masked(r.Evidence)
@@ -48,7 +50,7 @@ func (m *SearchMemory) KnownRaceOf(r *races.Race, trials []planning.TrialKey) Kn
 	for i, side := range race.Sides {
 		race.Sides[i].Text = mask.Foreign(side.Text)
 	}
-	known := KnownRace{Race: race, Trials: trials}
+	known := KnownRace{Race: race, Sites: sites, Trials: trials}
 	if !r.IsUnfinished {
 		known.Basis = m.basisOf(&race)
 	}
@@ -65,12 +67,12 @@ func masked(texts []string) (all []string) {
 // IsCurrent reports whether the analysis of a known race still holds if its schedule fails as before. An edit of any code in
 // the binary may change the class, even if the same assertion fails.
 func (m *SearchMemory) IsCurrent(known KnownRace) bool {
-	return m.code != "" && known.Basis == m.basisOf(&known.Race)
+	return m.Code != "" && known.Basis == m.basisOf(&known.Race)
 }
 
 func (m *SearchMemory) basisOf(r *races.Race) string {
 	digest := sha256.New()
-	fmt.Fprintln(digest, m.code)
+	fmt.Fprintln(digest, m.Code)
 	_ = json.NewEncoder(digest).Encode(r) // Save reports a race that cannot be encoded
 	return fmt.Sprintf("%x", digest.Sum(nil))
 }

@@ -21,14 +21,14 @@ type SearchMemory struct {
 	Tried map[planning.TrialKey]int
 	// Races holds the failures that those searches have seen, the latest first.
 	Races []KnownRace
-
-	// code is the codeOf the present search.
-	code string
+	// Code is the codeOf the latest search, and SearchesBeforeCode counts the searches that may have had other code.
+	Code               string
+	SearchesBeforeCode int
 }
 
 // New returns the memory of a suite that no search has seen. version is that of vmreplay.
 func New(s *suite.BuiltSuite, version string) *SearchMemory {
-	return &SearchMemory{Tried: map[planning.TrialKey]int{}, code: codeOf(s, version)}
+	return &SearchMemory{Tried: map[planning.TrialKey]int{}, Code: codeOf(s, version)}
 }
 
 // A Cohort holds the trials that one search has run last, or those that none has run.
@@ -67,20 +67,27 @@ func (m *SearchMemory) Forget(keys []planning.TrialKey) {
 	}
 }
 
-// CountTried returns how many of some trials any search has run.
-func (m *SearchMemory) CountTried(keys []planning.TrialKey) (count int) {
+// CountTried returns how many of some trials any search has run, and how many of those have had the present code.
+func (m *SearchMemory) CountTried(keys []planning.TrialKey) (ever, withCode int) {
 	for _, key := range keys {
 		if m.Tried[key] > 0 {
-			count++
+			ever++
+		}
+		if m.Tried[key] > m.SearchesBeforeCode {
+			withCode++
 		}
 	}
-	return count
+	return ever, withCode
 }
 
 // include adds what another search has learned.
 func (m *SearchMemory) include(other *SearchMemory) {
 	m.Searches = max(m.Searches, other.Searches)
 	m.Rounds = max(m.Rounds, other.Rounds)
+	m.SearchesBeforeCode = max(m.SearchesBeforeCode, other.SearchesBeforeCode)
+	if other.Code != m.Code || m.Code == "" {
+		m.SearchesBeforeCode = max(m.SearchesBeforeCode, other.Searches)
+	}
 	for key, last := range other.Tried {
 		m.Tried[key] = max(m.Tried[key], last)
 	}

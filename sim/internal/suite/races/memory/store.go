@@ -105,6 +105,9 @@ func validate(m *SearchMemory) error {
 	if min(m.Searches, m.Rounds) < 0 || max(m.Searches, m.Rounds) > maxCount {
 		return fmt.Errorf("expected counts from 0 to %d, found %d searches and %d schedules", maxCount, m.Searches, m.Rounds)
 	}
+	if m.SearchesBeforeCode > m.Searches {
+		return fmt.Errorf("expected at most %d searches of other code, found %d", m.Searches, m.SearchesBeforeCode)
+	}
 	for _, last := range m.Tried {
 		if last < 1 || last > m.Searches {
 			return fmt.Errorf("expected faults of the searches 1 to %d, found one of search %d", m.Searches, last)

@@ -108,7 +108,7 @@ func TestAKnownRaceKeepsEveryKindOfFaultAndNoCredential(t *testing.T) {
 		suite.DigitBefore(write),
 	}}}
 	st := Open(root, s, "")
-	st.Memory.Races = []KnownRace{st.Memory.KnownRaceOf(race, nil)}
+	st.Memory.Races = []KnownRace{st.Memory.KnownRaceOf(race, nil, nil)}
 	try(t, st, 1)
 	again := Open(root, s, "")
 	if again.Discarded != nil {

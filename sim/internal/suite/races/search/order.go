@@ -31,7 +31,7 @@ func (all *rounds) kindOfRound(number int) races.KindName {
 // usually has a flake of unknown cause, and a minute may hold too few rounds for the narrow trials of even one kind.
 func (all *rounds) kindWithBroadTrials(number int) (_ races.KindName, ok bool) {
 	others := all.kindsThat(planning.Planner.HasBroadTrials, races.OfRequests)
-	isTurnOfRequests := number <= openingRounds || number%2 == 0 || len(others) == 0
+	isTurnOfRequests := all.dealt <= openingRounds || number%2 == 0 || len(others) == 0
 	if isTurnOfRequests && all.requests.HasBroadTrials() {
 		return races.OfRequests, true
 	}
@@ -67,7 +67,9 @@ func (all *rounds) phase() (_ kinds.SearchPhase, cycle int) {
 func (all *rounds) kindInCycle(number int) races.KindName {
 	phase, cycle := all.phase()
 	position := number % cycle
-	isOpening := phase != kinds.NoRequests && number <= requestRounds
+	// A search that continues others also opens with the broad trials of requests, if any is due. They explain a race better
+	// than a stall that leads to the same order.
+	isOpening := phase != kinds.NoRequests && (number <= requestRounds || all.dealt <= requestRounds && all.requests.HasBroadTrials())
 	if isOpening || position == 0 {
 		return races.OfRequests
 	}

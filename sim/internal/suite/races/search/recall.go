@@ -1,6 +1,7 @@
 package search
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -110,9 +111,14 @@ func (rc *recall) conclude() {
 			}
 		}
 	}
+	sitesOfRace := map[string][]string{}
+	for _, site := range slices.Sorted(maps.Keys(s.explained)) {
+		id := s.explained[site].ID
+		sitesOfRace[id] = append(sitesOfRace[id], site)
+	}
 	m.Races = nil
 	for _, race := range rc.failuresToRemember() {
-		m.Races = append(m.Races, m.KnownRaceOf(race, trialsOfRace[race.ID]))
+		m.Races = append(m.Races, m.KnownRaceOf(race, sitesOfRace[race.ID], trialsOfRace[race.ID]))
 	}
 	for _, known := range rc.kept {
 		isFoundAgain := slices.ContainsFunc(m.Races, func(own memory.KnownRace) bool { return own.Race.ID == known.Race.ID })
@@ -120,7 +126,8 @@ func (rc *recall) conclude() {
 			m.Races = append(m.Races, known)
 		}
 	}
-	s.Progress = races.PlanProgress{Searches: m.Searches, EarlierRounds: m.Rounds, Covered: m.CountTried(rc.share)}
+	s.Progress = races.PlanProgress{Searches: m.Searches, EarlierRounds: m.Rounds}
+	s.Progress.Covered, s.Progress.Current = m.CountTried(rc.share)
 	m.Rounds += s.Rounds
 }
 

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -24,7 +25,8 @@ func (rc *recall) replayKnownRaces(t *loop.T, reference *suite.SuiteResult) {
 	for _, known := range rc.kept {
 		schedule := known.Race.Schedule
 		if !rc.selects(schedule, reference) {
-			rc.memory.Forget(known.Trials) // any of them that is in this plan shows the race again
+			isOutsidePlan := func(key planning.TrialKey) bool { return !slices.Contains(rc.share, key) }
+			rc.memory.Forget(slices.DeleteFunc(slices.Clone(known.Trials), isOutsidePlan)) // these show the race in a selected test
 			continue
 		}
 		replays = append(replays, func(t *loop.T) { rc.replayKnownRace(t, known, schedule.WithoutTests(skipsItself)) })
@@ -63,10 +65,10 @@ func (rc *recall) replayKnownRace(t *loop.T, known memory.KnownRace, schedule ra
 	isCurrent := rc.memory.IsCurrent(known) && known.Race.Kubernetes == r.Kubernetes.Version
 	switch {
 	case test != nil && isCurrent:
-		rc.adopt(known.Race, newSuspect(of, r, test, false))
+		rc.adopt(known, newSuspect(of, r, test, false))
 		rc.failed = append(rc.failed, failedTrials{known.Trials, []string{races.SiteOf(test.Test, test.Failure)}})
 	case test != nil && known.Race.IsUnfinished, needsItsFaults(t, runner, schedule, r):
-		rc.noteTrials(known.Trials, r.Test(schedule.Last().Name), r)
+		rc.memory.Forget(known.Trials) // they show which other tests the race still fails
 		s.examine(t, of, r)
 	case t.Stopped():
 		return
@@ -126,13 +128,13 @@ func needsItsFaults(t *loop.T, runner *analysis.SuiteRunner, schedule races.Sche
 }
 
 // adopt enters a race without an analysis, and lets the backlog recognize its repeats as it would after one.
-func (rc *recall) adopt(race races.Race, found *suspect) {
-	s := rc.search
+func (rc *recall) adopt(known memory.KnownRace, found *suspect) {
+	s, race := rc.search, known.Race
 	race.SetFailure(found.Test.Failure)
 	race.Runs = 1
 	s.Races = append(s.Races, &race)
-	if site := races.SiteOf(race.Test, &race.Failure); s.explained[site] == nil {
-		s.explained[site] = &race
+	for _, site := range append(slices.Clip(known.Sites), races.SiteOf(race.Test, &race.Failure)) {
+		s.explained[site] = cmp.Or(s.explained[site], &race)
 	}
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++

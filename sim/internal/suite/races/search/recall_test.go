@@ -59,7 +59,7 @@ func TestSearchesTryNewTrialsFirstAndThenTheOldestAlsoAfterEdits(t *testing.T) {
 		r, remembered := m.continueSearch(folder, Options{Budget: budget})
 		planned, tried := r.AllTrials().Planned, r.AllTrials().Tried
 		covered = min(covered+tried, planned)
-		racestest.ExpectEqual(t, "progress", r.Progress, races.PlanProgress{Searches: search, EarlierRounds: budget * (search - 1), Covered: covered})
+		racestest.ExpectEqual(t, "progress", r.Progress, races.PlanProgress{Searches: search, EarlierRounds: budget * (search - 1), Covered: covered, Current: tried})
 		racestest.ExpectEqual(t, "remembered trials", len(remembered.Tried), covered)
 		if search == 1 {
 			first = lastTried(remembered)
@@ -74,6 +74,24 @@ func TestSearchesTryNewTrialsFirstAndThenTheOldestAlsoAfterEdits(t *testing.T) {
 	}
 	_, remembered := m.continueSearch(folder, Options{Budget: budget + 1})
 	racestest.ExpectEqual(t, "a trial still has its first search", slices.Contains(slices.Collect(maps.Values(remembered.Tried)), 1), false)
+}
+
+func TestTheTrialsOfUnchangedCodeStayCurrent(t *testing.T) {
+	m, folder := newModel(t, modelSpec{"sound", soundSpec}), t.TempDir()
+	for search := 1; search <= 2; search++ {
+		r, _ := m.continueSearch(folder, Options{Budget: 2})
+		racestest.ExpectEqual(t, "current trials", r.Progress.Current, 2*search)
+	}
+}
+
+func TestAKnownRaceStillExplainsItsOtherTests(t *testing.T) {
+	m, folder := newModel(t, modelSpec{"first", hastySpec}, modelSpec{"second", hastySpec}), t.TempDir()
+	found, remembered := m.continueSearch(folder, Options{Budget: ampleBudget})
+	racestest.ExpectEqual(t, "races, and the sites of the first", [2]int{len(found.Races), len(remembered.Races[0].Sites)}, [2]int{1, 2})
+	_, remembered = m.continueSearch(folder, Options{Budget: 1})
+	racestest.ExpectEqual(t, "sites after a replay", len(remembered.Races[0].Sites), 2)
+	edited, _ := m.withLinesOnTop("edit").continueSearch(folder, Options{Budget: 3})
+	racestest.ExpectEqual(t, "other tests after an edit", edited.Races[0].Also, found.Races[0].Also)
 }
 
 func TestShardsDivideThePlanWhateverEachRemembers(t *testing.T) {
