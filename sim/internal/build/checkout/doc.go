@@ -8,7 +8,7 @@
 // Each patch set gives one binary, which serves runs as a child process and stays in the user's
 // cache until an input changes.
 //
-// The overlay also patches the Go runtime to make runs deterministic (see package goroot), and
+// The overlay also patches the Go runtime to make runs deterministic (see package goruntime), and
 // instruments the tree's own module to record the functions, branches and statements that run (see
 // Traced). sim/internal/build does all of that.
 //
