@@ -75,6 +75,7 @@ use_ginkgo() {
   pin_pprof
   go get -tool "github.com/onsi/ginkgo/v2/ginkgo@$1"
   cp -r "$checkout/fixtures/examples/suite/testdata/runner" .
+  go list -mod=mod -deps -test ./runner >/dev/null # the library imports modules that the command does not
 }
 
 # under_ginkgo CODE FLAG... runs the ginkgo command, and expects the exit code and no warning about the build.
