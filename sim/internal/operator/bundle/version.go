@@ -29,7 +29,7 @@ var version = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	sum, err := hashOfProgram(path)
+	sum, err := HashOfProgram(path)
 	return "build " + sum, err
 })
 
@@ -45,9 +45,9 @@ func (b *Bundle) Prebuilt() bool {
 	return err == nil && b.Version == own
 }
 
-// hashOfProgram returns an abbreviated hash of an executable. Hashing all of vmreplay takes up to a second, so the build ID
+// HashOfProgram returns an abbreviated hash of an executable. Hashing all of vmreplay takes up to a second, so the build ID
 // stands for the file, if it has one. The go command derives that ID from the content of the executable.
-func hashOfProgram(path string) (string, error) {
+func HashOfProgram(path string) (string, error) {
 	if program, err := elf.Open(path); err == nil {
 		defer program.Close()
 		if section := program.Section(".note.go.buildid"); section != nil {

@@ -19,7 +19,7 @@ func TestProgramsHaveEqualHashesOnlyIfTheyAreEqual(t *testing.T) {
 			t.Fatalf("%v: %s", err, out)
 		}
 		defer os.Remove(program)
-		sum, err := hashOfProgram(program)
+		sum, err := HashOfProgram(program)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,10 +4,9 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
@@ -79,15 +78,9 @@ func (m *SearchMemory) basisOf(r *races.Race) string {
 
 // codeOf digests what runs when a version of vmreplay searches a suite. It returns "" if the binary cannot be read.
 func codeOf(s *suite.BuiltSuite, version string) string {
-	binary, err := os.Open(s.Binary)
+	binary, err := bundle.HashOfProgram(s.Binary)
 	if err != nil {
 		return ""
 	}
-	defer binary.Close()
-	digest := sha256.New()
-	fmt.Fprintln(digest, version, s.Fakes)
-	if _, err := io.Copy(digest, binary); err != nil {
-		return ""
-	}
-	return fmt.Sprintf("%x", digest.Sum(nil))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, version, s.Fakes, binary)))
 }

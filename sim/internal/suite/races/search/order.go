@@ -69,7 +69,9 @@ func (all *rounds) kindInCycle(number int) races.KindName {
 	position := number % cycle
 	// A search that continues others also opens with the broad trials of requests, if any is due. They explain a race better
 	// than a stall that leads to the same order.
-	isOpening := phase != kinds.NoRequests && (number <= requestRounds || all.dealt <= requestRounds && all.requests.HasBroadTrials())
+	reopens := all.dealt <= requestRounds && all.requests.HasBroadTrials()
+	isEarly := number <= requestRounds || reopens
+	isOpening := phase != kinds.NoRequests && isEarly
 	if isOpening || position == 0 {
 		return races.OfRequests
 	}

@@ -42,7 +42,8 @@ func (rc *recall) selects(schedule races.Schedule, reference *suite.SuiteResult)
 	last := schedule.Last().Name
 	earlier := schedule.Entries[:len(schedule.Entries)-1]
 	mayStartLater := len(earlier) > 0 && !s.isInReference[last] && s.Suite.Filters() == nil && s.runner.Fatal == nil
-	return runquery.HoldsForAll(earlier, hasBegun) && (s.rounds.IsSearched(last) || s.isUnvaried[last] || mayStartLater)
+	isLastSelected := s.rounds.IsSearched(last) || s.isUnvaried[last] || mayStartLater
+	return runquery.HoldsForAll(earlier, hasBegun) && isLastSelected
 }
 
 // replayKnownRace runs the schedule of a known race. If that fails as before and the race is current, the race enters the report

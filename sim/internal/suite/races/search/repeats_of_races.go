@@ -53,7 +53,8 @@ func readySuspects(s *suiteSearch) []*suspect {
 func joinKnownRace(s *suiteSearch, found *suspect) bool {
 	i := slices.IndexFunc(s.Races, func(r *races.Race) bool {
 		hasTrigger := slices.ContainsFunc(s.proven, func(p provenTrigger) bool { return p.explains(found, r) })
-		return hasTrigger || r.Class == races.TestRace && shareCulprit(r.Culprits, found.culprits)
+		hasCulprit := r.Class == races.TestRace && shareCulprit(r.Culprits, found.culprits)
+		return hasTrigger || hasCulprit
 	})
 	if i < 0 || found.isKnown || s.meetsGoal(found) {
 		return false
