@@ -4,9 +4,9 @@
 // Suppose that a spec creates a Deployment, waits for its status, and then reads the ConfigMap that a second controller
 // creates.
 //
-//  1. Package search makes a reference run, which records the operations of each test. Each kind of fault derives from them what
-//     is worth trying, such as "the controller's create of a ConfigMap is late".
-//  2. Each round of the search gives each test its next trial. The spec fails.
+//  1. Package search makes a reference run, which records the operations of each test. Each kind of fault predicts from them which
+//     lines can race, and plans a trial for each such aim in one test, such as "the controller's create of a ConfigMap is late".
+//  2. Each round of the search gives each test its next trials. The spec fails.
 //  3. Package shrink runs the spec without the others, and removes the faults that the failure does not need.
 //  4. Package classify repeats the failure with a test that waits before it reads. The spec then passes, so the race is the test's.
 //  5. Package cause names the two operations that race. The line of the read identifies the Race, so other specs that fail
@@ -35,6 +35,6 @@
 //     other run does without, including one that confirms the shrunk failure.
 //   - A failure that still has more than eight faults after shrinking is excused.
 //
-// Shrinking shortens each delay to within a third of the shortest that suffices. A spec that needs several earlier steps of
+// Shrinking shortens the longest delay to within a third of the shortest that suffices. A spec that needs several earlier steps of
 // its Ordered container keeps them all.
 package races

@@ -202,8 +202,8 @@ func Lasting(f engine.Fault, d time.Duration) engine.Fault {
 	return engine.Fault{Point: f.Point, Effect: fault.LateReply(d)}
 }
 
-// MaxShortened is the largest number of delays that are shortened one by one.
-const MaxShortened = 2
+// MaxMoved is how many faults of a test the similar schedules move to other points.
+const MaxMoved = 2
 
 // OtherSeeds is how many further seeds a test gets to fail alone. Random choices depend on all that has run before.
 const OtherSeeds = 3

@@ -27,6 +27,12 @@ type Planner interface {
 	RoundsLeft() int
 }
 
+// An AimingPlanner plans for all tests together, so that it tries an aim in only one of them. Its Add returns no keys.
+type AimingPlanner interface {
+	// ChooseTrials follows the last Add, and returns the keys of the plan.
+	ChooseTrials() []TrialKey
+}
+
 // RandomFaults adds faults for one test to the plan of a round.
 type RandomFaults func(*suite.FaultPlan, *rand.Rand)
 
@@ -70,8 +76,13 @@ type SearchedSuite struct {
 	HasSpecs bool
 	// MayFailWrites is false in the search for a reported failure, because real envtest fails no request.
 	MayFailWrites bool
+	// Changed holds the lines of the change that the search judges, if any. The trials near them go first.
+	Changed []races.ChangedLines
 	// FirstDraw is not 0 in a shard whose rounds have the same numbers as those of the other shards.
 	FirstDraw uint64
+
+	// lineNames caches the namesOfLines of each file.
+	lineNames map[string][]string
 }
 
 // DrawOf returns the number from which a round derives its random faults and orders.

@@ -14,6 +14,9 @@ type TrialKey uint64
 // Key implements KeyedTrial.
 func (k TrialKey) Key() TrialKey { return k }
 
+// IsPlanned reports whether the plan has the trial. See Cover.
+func (k TrialKey) IsPlanned() bool { return k != 0 }
+
 // A KeyedTrial is a trial of any kind.
 type KeyedTrial interface{ Key() TrialKey }
 

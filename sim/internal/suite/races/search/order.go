@@ -10,7 +10,8 @@ import (
 
 // This file divides the rounds among the kinds of fault, by the shares in kinds.All.
 
-// requestRounds is how many rounds of several tests go to requests before any other kind.
+// requestRounds is the most rounds of several tests that go to the broad trials of requests before any other kind has one.
+// Those trials explain a race better than a stall that leads to the same order.
 const requestRounds = 16
 
 // openingRounds is the same for the search of a single test, which then goes on to the broad trials of all kinds.
@@ -67,11 +68,7 @@ func (all *rounds) phase() (_ kinds.SearchPhase, cycle int) {
 func (all *rounds) kindInCycle(number int) races.KindName {
 	phase, cycle := all.phase()
 	position := number % cycle
-	// A search that continues others also opens with the broad trials of requests, if any is due. They explain a race better
-	// than a stall that leads to the same order.
-	reopens := all.dealt <= requestRounds && all.requests.HasBroadTrials()
-	isEarly := number <= requestRounds || reopens
-	isOpening := phase != kinds.NoRequests && isEarly
+	isOpening := all.dealt <= requestRounds && all.requests.HasBroadTrials()
 	if isOpening || position == 0 {
 		return races.OfRequests
 	}

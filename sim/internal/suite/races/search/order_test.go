@@ -62,7 +62,7 @@ func TestStallsHaveAQuarterOfTheRoundsBesideRequests(t *testing.T) {
 	test := racestest.SurveyedTest("TestA", racestest.LockPlace("own", true))
 	for kind := range 100 {
 		point := engine.Point{Process: wire.ActorController, Verb: "create", Kind: string(rune('A' + kind)), N: 1}
-		test.Operations = append(test.Operations, &suite.Operation{Point: point, Origin: &wire.Origin{Actor: wire.ActorController}})
+		test.Operations = append(test.Operations, operationAt(point))
 	}
 	s := searchAfter(test, racestest.SurveyedTest("TestB", racestest.LockPlace("own", true)))
 	var stalled []int
@@ -72,7 +72,7 @@ func TestStallsHaveAQuarterOfTheRoundsBesideRequests(t *testing.T) {
 			stalled = append(stalled, r.Number)
 		}
 	}
-	racestest.ExpectEqual(t, "rounds with stalls", stalled, []int{17, 21, 25, 29})
+	racestest.ExpectEqual(t, "rounds with stalls", stalled, []int{5, 9, 13, 17, 21, 25, 29})
 }
 
 // readingAndWritingTest has faults of every kind: three watches, twenty writes, a lock and two readings of the clock.
@@ -84,9 +84,18 @@ func readingAndWritingTest(name string) *suite.TestRun {
 		if kind < 3 {
 			point.Verb = engine.VerbDeliver
 		}
-		test.Operations = append(test.Operations, &suite.Operation{Point: point, Origin: &wire.Origin{Actor: wire.ActorController}})
+		test.Operations = append(test.Operations, operationAt(point))
 	}
 	return test
+}
+
+// operationAt returns an event, or a controller's write that changes an object.
+func operationAt(point engine.Point) *suite.Operation {
+	o := &suite.Operation{Point: point, Object: engine.Ref{Kind: point.Kind}, Origin: &wire.Origin{Actor: wire.ActorController}}
+	if o.IsWrite() {
+		o.Changes = []engine.Change{{Ref: o.Object}}
+	}
+	return o
 }
 
 func kindsOfRounds(s *suiteSearch, count int) (all []races.KindName) {
@@ -109,9 +118,12 @@ func TestOneTestGetsTheBroadTrialsOfEveryKindFirst(t *testing.T) {
 	racestest.ExpectEqual(t, "the clock has had a round", slices.Contains(dealt, races.OfClock), true)
 }
 
-func TestSeveralTestsBeginWithRequests(t *testing.T) {
+func TestSeveralTestsBeginWithTheBroadTrialsOfRequests(t *testing.T) {
 	s := searchAfter(readingAndWritingTest("TestA"), readingAndWritingTest("TestB"))
-	racestest.ExpectEqual(t, "kinds", slices.Compact(kindsOfRounds(s, requestRounds)), []races.KindName{races.OfRequests})
+	// Both tests have a slow controller, and they share the three stale caches.
+	racestest.ExpectEqual(t, "first kinds", slices.Compact(kindsOfRounds(s, 3)), []races.KindName{races.OfRequests})
+	racestest.ExpectEqual(t, "broad trials are left", s.rounds.requests.HasBroadTrials(), false)
+	racestest.ExpectEqual(t, "stalls follow soon", slices.Contains(kindsOfRounds(s, 4), races.OfStalls), true)
 }
 
 func TestASubtestThatOnlyAFaultStartsRunsAndCounts(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// rounds deals the rounds of a suite. They depend only on runs without faults, so shards can divide them by number.
+// rounds deals the rounds of a suite. Apart from sequels, they depend only on runs without faults, so shards can divide them by number.
 type rounds struct {
 	*planning.SearchedSuite
 	planners map[races.KindName]planning.Planner
@@ -25,6 +25,8 @@ type rounds struct {
 	// dealt counts the rounds, and dealtOf those of each kind. lastWithTrials is dealt at the last one that had any trial.
 	dealt, lastWithTrials int
 	dealtOf               map[races.KindName]int
+	// sequelsAt is dealt at the last release of sequels.
+	sequelsAt int
 	// earlier counts the rounds of the searches that this one continues.
 	earlier int
 	// later holds the trials that the planners get when they have dealt all others, in the order in which they are due.
@@ -154,6 +156,7 @@ func (all *rounds) rest(of planning.SearchRound, order [][]string) planning.Sear
 // caseOfRound returns the run of a round.
 func (s *suiteSearch) caseOfRound(t *loop.T, r planning.SearchRound) loop.Case {
 	r.Plan.AllowsShortcuts = true
+	r.Plan.KeepsPassed = r.Plan.KeepsPassed || s.learnsFrom(r)
 	return s.runner.Case(t, s.Suite.Case(r.Seed, r.Plan))
 }
 

@@ -36,6 +36,8 @@ type Options struct {
 	Probes bool
 	// Goal, if set, replaces the filters of the suite.
 	Goal *races.ReportedFailure
+	// Changed holds the lines that the user's change has added or edited, if the search judges a change.
+	Changed []races.ChangedLines
 	// Found, if set, is called for each new race.
 	Found func(*suite.BuiltSuite, *races.Race)
 }
@@ -111,7 +113,7 @@ func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
 		runner:        analysis.NewRunner(s, o.Run),
 		roundsPerTurn: math.MaxInt,
 		isUnvaried:    map[string]bool{},
-		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, Module: s.Module, MayFailWrites: o.Goal == nil}),
+		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, Module: s.Module, MayFailWrites: o.Goal == nil, Changed: o.Changed}),
 		backlog:       backlog{analysed: map[string]int{}, explained: map[string]*races.Race{}, finished: map[failureSort]int{}},
 	}
 }
@@ -127,6 +129,9 @@ func (s *suiteSearch) explore(t *loop.T) {
 		t.Reorder(loop.SuiteRound.InTurn(s.cost))
 		if s.rounds.requests.IsShortlistDue(s.rounds.position()) {
 			s.rounds.requests.CheckShortlist(t, s.runner)
+		}
+		if s.rounds.areSequelsDue() {
+			s.rounds.releaseSequels()
 		}
 		if s.repeater.isCheckDue(s.rounds.dealt) {
 			s.repeater.check(t)
@@ -284,18 +289,27 @@ func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 	default:
 		s.rounds.requests.AllowShortlists(r)
 	}
+	for name, planner := range s.rounds.planners {
+		if aiming, ok := planner.(planning.AimingPlanner); ok {
+			s.addToPlan(name, aiming.ChooseTrials())
+		}
+	}
+}
+
+func (s *suiteSearch) addToPlan(kind races.KindName, trials []planning.TrialKey) {
+	count := s.Trials[kind]
+	count.Planned += len(trials)
+	s.Trials[kind] = count
+	if s.recall != nil {
+		s.recall.plan(trials)
+	}
 }
 
 // planTrials gives a test of the reference run r to the planner of each kind, and reports whether any has faults for it.
 func (s *suiteSearch) planTrials(test *suite.TestRun, r *suite.SuiteResult) (hasFaults bool) {
 	for name, planner := range s.rounds.planners {
 		trials, canVary := planner.Add(test, r)
-		count := s.Trials[name]
-		count.Planned += len(trials)
-		s.Trials[name] = count
-		if s.recall != nil {
-			s.recall.plan(trials)
-		}
+		s.addToPlan(name, trials)
 		if s.variedBy[name] == nil {
 			s.variedBy[name] = map[string]bool{}
 		}
@@ -336,6 +350,9 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 			s.Searched = append(s.Searched, test.Name)
 		}
 		s.countTrials(of, test, r)
+		if s.learnsFrom(of) && of.Covers[test.Name] != nil {
+			s.rounds.requests.Observe(test)
+		}
 		delete(of.Covers, test.Name)
 		if test.Failure != nil {
 			found := newSuspect(of, r, test, followsFailure)
@@ -352,7 +369,9 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	if !hasSuspect {
 		noteFailureOutsideTests(s, of, r)
 	}
-	if left := len(of.Covers); left > 0 && left < dealt {
+	endsAtSpareTrial := hasSuspect && !of.IsRest // the rest has no such trial
+	mayGetFurther := len(of.Covers) < dealt || endsAtSpareTrial
+	if len(of.Covers) > 0 && mayGetFurther {
 		s.awaitAnalysts(t)
 		rest := s.rounds.rest(of, r.Order)
 		if r := s.runner.ResultOf(t, t.One(s.caseOfRound(t, rest))); r != nil {

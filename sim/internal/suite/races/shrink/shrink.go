@@ -2,7 +2,6 @@ package shrink
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
@@ -46,29 +45,16 @@ func resetSeeds(a *analysis.FailureAnalysis) {
 	}
 }
 
-// ShortenDelays finds the shortest delays that suffice, to within a third.
+// ShortenDelays finds the lowest bound on the delays with which the failure stays, to within a third. A bound for each delay
+// would take three times the runs.
 func ShortenDelays(a *analysis.FailureAnalysis) {
 	a.ReduceQuickly(func() bool {
-		bisectDelays(a)
+		start := a.Schedule
+		bisect(start.LongestDelay(), func(most time.Duration) bool {
+			return a.AdoptIfFails(start.WithDelays(func(d time.Duration) time.Duration { return min(d, most) }))
+		})
 		return true
 	})
-}
-
-func bisectDelays(a *analysis.FailureAnalysis) {
-	start := a.Schedule
-	bisect(start.LongestDelay(), func(most time.Duration) bool {
-		return a.AdoptIfFails(start.WithDelays(func(d time.Duration) time.Duration { return min(d, most) }))
-	})
-	if len(start.Faults()) == races.MaxShortened && !start.HasClockFaults() && !start.HasVersionFaults() {
-		last := len(start.Entries) - 1
-		for i, f := range a.Schedule.Last().Faults {
-			bisect(f.Lasts(), func(d time.Duration) bool {
-				shorter := slices.Clone(a.Schedule.Last().Faults)
-				shorter[i] = races.Lasting(f, d)
-				return a.AdoptIfFails(a.Schedule.WithFaults(last, shorter))
-			})
-		}
-	}
 }
 
 // bisect tries whole milliseconds below a delay that suffices, on a logarithmic scale.

@@ -6,41 +6,67 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
-// A RequestPlanner implements planning.Planner for the faults of requests.
+// A RequestPlanner implements planning.Planner and planning.AimingPlanner for the faults of requests.
 type RequestPlanner struct {
 	searched *planning.SearchedSuite
-	// tests holds the survey of each searched test, by name.
+	// tests holds the survey of each test by name, and added in the order of Add.
 	tests map[string]*plannedTest
+	added []*plannedTest
 	// uses counts the trials of each place that have been dealt, in all tests.
 	uses      map[string]int
 	shortlist shortlist
+	sequels   sequels
 }
 
 // A plannedTest is a surveyed test with the trials that have not been dealt.
 type plannedTest struct {
 	*survey
-	// held are those among them that Offer has held back, and untried the others.
+	// untried and held are those of the plan. Offer has held back the latter.
 	untried, held []trial
+	// spare holds the trials that have no aim, or whose aims the plan tries in other tests. They fill the rounds in which the
+	// test has no other trial.
+	spare []trial
 }
 
 func newRequestPlanner(of *planning.SearchedSuite) *RequestPlanner {
-	return &RequestPlanner{searched: of, tests: map[string]*plannedTest{}, uses: map[string]int{}}
+	return &RequestPlanner{searched: of, tests: map[string]*plannedTest{}, uses: map[string]int{}, sequels: newSequels()}
 }
 
 // Add implements planning.Planner. In a suite with a cluster, even a test without requests may depend on another seed.
 func (p *RequestPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([]planning.TrialKey, bool) {
-	s := surveyOf(test, p.searched.MayFailWrites)
-	trials := s.trials()
-	keyOf := planning.KeyMaker(races.OfRequests, test.Name)
-	for i, t := range trials {
-		trials[i].TrialKey = keyOf(t.name)
+	s := surveyOf(test, p.searched)
+	planned := &plannedTest{survey: s, spare: s.trials()}
+	p.tests[test.Name] = planned
+	p.added = append(p.added, planned)
+	p.sequels.noteLines(test)
+	p.sequels.noteAims(planned.spare)
+	return nil, reference.Operations > 0
+}
+
+// testOverhead is the cost of a test without any operation, in operations.
+const testOverhead = 20
+
+// ChooseTrials implements planning.AimingPlanner.
+func (p *RequestPlanner) ChooseTrials() (plan []planning.TrialKey) {
+	var candidates []planning.Candidate
+	for _, test := range p.added {
+		for _, t := range test.spare {
+			candidates = append(candidates, planning.Candidate{Test: test.test, Cost: testOverhead + len(test.operations), Aims: t.aims})
+		}
 	}
-	p.tests[test.Name] = &plannedTest{survey: s, untried: trials}
-	return planning.KeysOf(trials...), reference.Operations > 0
+	keys := planning.Cover(candidates)
+	for _, test := range p.added {
+		for i := range test.spare {
+			test.spare[i].TrialKey = keys[i]
+		}
+		keys = keys[len(test.spare):]
+		test.untried, test.spare = planning.Divide(planning.TrialKey.IsPlanned, test.spare)
+		plan = append(plan, planning.KeysOf(test.untried...)...)
+	}
+	return plan
 }
 
 // Offer implements planning.Planner. Another search has covered the places of the trials that are held back. A shortlist
@@ -74,12 +100,16 @@ func (p *RequestPlanner) HasRandomFaults() bool {
 	return p.searched.AnyTest(func(s *planning.SearchedTest) bool { return len(p.tests[s.Name].operations) > 0 })
 }
 
-// RoundsLeft implements planning.Planner. The test with the most trials decides.
-func (p *RequestPlanner) RoundsLeft() (left int) {
-	for _, s := range p.searched.Tests {
-		left = max(left, len(p.tests[s.Name].untried))
+// RoundsLeft implements planning.Planner. The test with the most packs decides.
+func (p *RequestPlanner) RoundsLeft() (most int) {
+	for _, test := range p.added {
+		rounds := 0
+		for left := test.untried; len(left) > 0; rounds++ {
+			_, left = test.divide(left)
+		}
+		most = max(most, rounds)
 	}
-	return left
+	return most
 }
 
 // Fill implements planning.Planner. The last round of each cycle has no faults, but another seed and order of goroutines.
@@ -96,11 +126,13 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		switch test := p.tests[s.Name]; {
 		case isChance:
 		case len(test.untried) > 0 && r.Company == nil:
-			next := p.deal(test)
-			r.Plan.Rules[s.Name] = next.rule
-			r.Covers[s.Name] = planning.KeysOf(next)
+			var next pack
+			next, test.untried = p.deal(test.survey, test.untried)
+			r.Plan.Rules[s.Name] = next.rule(test.FaultLimits)
+			r.Covers[s.Name] = planning.KeysOf(next...)
+		case isLeftOut(r, s.Name):
 		default:
-			r.Plan.Rules[s.Name] = test.randomRule(rand.New(rand.NewPCG(all.Seed+uint64(i)<<32, all.DrawOf(r))))
+			r.Plan.Rules[s.Name] = p.unplannedRule(test, rand.New(rand.NewPCG(all.Seed+uint64(i)<<32, all.DrawOf(r))))
 		}
 	}
 	p.advanceShortlist()
@@ -115,21 +147,46 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	return r
 }
 
-// deal takes a test's next trial. Within a rank, that is the one whose place the other tests have covered least.
-func (p *RequestPlanner) deal(test *plannedTest) trial {
-	best := slices.MinFunc(test.untried, func(a, b trial) int {
-		return cmp.Or(p.currentRank(a)-p.currentRank(b), p.uses[a.place]-p.uses[b.place])
+func isLeftOut(r planning.SearchRound, test string) bool {
+	return r.Company == nil && r.Plan.Tests != nil && !slices.Contains(r.Plan.Tests, test)
+}
+
+// unplannedRule returns the faults of a test that has had its planned trials: a sequel, some spare trials, or random ones.
+func (p *RequestPlanner) unplannedRule(test *plannedTest, random *rand.Rand) suite.Rule {
+	if sequel, ok := p.sequels.take(test.test); ok {
+		return pack{sequel}.rule(test.FaultLimits)
+	}
+	if len(test.spare) == 0 {
+		return test.randomRule(random)
+	}
+	// No memory has the spare trials, so each search takes them in another order.
+	random.Shuffle(len(test.spare), func(i, k int) { test.spare[i], test.spare[k] = test.spare[k], test.spare[i] })
+	var next pack
+	next, test.spare = p.deal(test.survey, test.spare)
+	return next.rule(test.FaultLimits)
+}
+
+// deal divides a test's trials into the next pack and the others. Within a rank, the trial goes first that is nearest to the
+// change, and then the one whose place the other tests have covered least.
+func (p *RequestPlanner) deal(test *survey, trials []trial) (next pack, left []trial) {
+	slices.SortStableFunc(trials, func(a, b trial) int {
+		return cmp.Or(p.currentRank(a)-p.currentRank(b), b.nearness-a.nearness, p.uses[a.place]-p.uses[b.place])
 	})
-	p.uses[best.place]++
-	test.untried = slices.DeleteFunc(test.untried, func(t trial) bool { return t.place == best.place })
-	return best
+	next, left = test.divide(trials)
+	for _, t := range next {
+		p.uses[t.place]++
+	}
+	return next, left
 }
 
 // currentRank puts a trial last once another test has covered its place. A broad trial keeps its rank, because it is about
-// the test's own steps.
+// the test's own steps. A trial near the change gains a rank.
 func (p *RequestPlanner) currentRank(t trial) int {
 	if t.blocksList {
 		return rankBroad
+	}
+	if t.nearness > 0 {
+		return max(t.rank-1, rankBroad)
 	}
 	if t.rank == rankBroad || p.uses[t.place] == 0 {
 		return t.rank

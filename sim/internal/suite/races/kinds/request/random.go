@@ -38,12 +38,12 @@ func (s *survey) fewFaults(random *rand.Rand) suite.Rule {
 	var rules []suite.Rule
 	if len(s.failable) > 0 && random.IntN(4) == 0 {
 		o := s.failable[random.IntN(len(s.failable))]
-		all := errorsAt(o)
+		all := errorsAt(o.Operation)
 		rules = append(rules, runquery.At(o.Point).Gets(all[random.IntN(len(all))]))
 	}
 	for range 1 + random.IntN(3+len(s.operations)/25) {
 		o := s.operations[random.IntN(len(s.operations))]
-		rules = append(rules, runquery.At(o.Point).Gets(s.randomlyLate(o, random)))
+		rules = append(rules, runquery.At(o.Point).Gets(s.randomlyLate(o.Operation, random)))
 	}
 	return runquery.Either(rules...)
 }

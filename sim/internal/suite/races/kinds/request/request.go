@@ -27,7 +27,7 @@ func (RequestKind) NewPlanner(of *planning.SearchedSuite) planning.Planner {
 
 // RandomFaults implements kinds.FaultKind.
 func (RequestKind) RandomFaults(test *suite.TestRun, _ *suite.SuiteResult) planning.RandomFaults {
-	s := surveyOf(test, false)
+	s := surveyOf(test, new(planning.SearchedSuite))
 	if len(s.operations) == 0 {
 		return nil
 	}

@@ -8,7 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -37,21 +39,24 @@ func TestEventsAreLateEarlyOnlyForATestThatReadsThem(t *testing.T) {
 	status := operation(wire.ActorController, "update", "Order")
 	event := operation(wire.ActorController, "create", "Event")
 	delaysOnlyEvents := func(one trial) bool {
-		return one.rank == rankBroad && one.rule(event).Delay > 0 && one.rule(status).Delay == 0
+		rule := runquery.Either(one.rules...)
+		return one.rank == rankBroad && rule(event).Delay > 0 && rule(status).Delay == 0
 	}
 	for readKind, want := range map[string]bool{"Event": true, "Order": false} {
 		test := &suite.TestRun{Operations: []*suite.Operation{status, event, operation(wire.ActorTest, "list", readKind)}}
-		got := slices.ContainsFunc(surveyOf(test, false).trials(), delaysOnlyEvents)
+		got := slices.ContainsFunc(surveyOf(test, new(planning.SearchedSuite)).trials(), delaysOnlyEvents)
 		racestest.ExpectEqual(t, "a broad trial after a read of "+readKind, got, want)
 	}
 }
 
 func TestPlacesThatOtherSpecsHaveCoveredComeLast(t *testing.T) {
 	all := &RequestPlanner{uses: map[string]int{"broad": 1, "covered": 1}}
-	s := &plannedTest{untried: []trial{{place: "covered", rank: rankPlace}, {place: "new", rank: rankSecond}, {place: "broad", rank: rankBroad}}}
+	left := []trial{{place: "covered", rank: rankPlace}, {place: "new", rank: rankSecond}, {place: "broad", rank: rankBroad}}
 	var order []string
-	for len(s.untried) > 0 {
-		order = append(order, all.deal(s).place)
+	for len(left) > 0 {
+		var next pack
+		next, left = all.deal(surveyOf(new(suite.TestRun), new(planning.SearchedSuite)), left)
+		order = append(order, next[0].place)
 	}
 	racestest.ExpectEqual(t, "order", order, []string{"broad", "new", "covered"})
 }

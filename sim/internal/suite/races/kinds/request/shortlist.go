@@ -31,8 +31,8 @@ type testList struct {
 	cost  int
 }
 
-// wholeRounds is how many rounds run all tests in any case. A shorter search would not make up for a check.
-const wholeRounds = 16
+// wholeRounds is how many rounds run all tests in any case, because nearly every test has that many broad trials.
+const wholeRounds = 4
 
 // AllowShortlists lets later rounds leave out the tests of a reference run that have had all their trials.
 func (p *RequestPlanner) AllowShortlists(reference *suite.SuiteResult) {
@@ -60,14 +60,15 @@ func (p *RequestPlanner) unfinished() (units []*planning.TestUnit, cost int) {
 	return units, loop.CostOf(loop.SuiteStart, operations)
 }
 
-// IsShortlistDue reports whether a new list would cost a fifth less than the one that was checked last. dealt counts
-// the rounds so far.
+// IsShortlistDue reports whether a new list would cost a fifth less than the one that was checked last, and would make up for
+// its check. dealt counts the rounds so far.
 func (p *RequestPlanner) IsShortlistDue(dealt int) bool {
 	if p.shortlist.units == nil || dealt < wholeRounds || p.isListBlocked() {
 		return false
 	}
 	units, cost := p.unfinished()
-	return len(units) > 0 && cost <= p.shortlist.checkedCost*4/5
+	saving := p.shortlist.checkedCost - cost
+	return len(units) > 0 && saving >= p.shortlist.checkedCost/5 && saving*p.RoundsLeft() > cost
 }
 
 func (p *RequestPlanner) usesShortlist() bool {
@@ -107,7 +108,7 @@ func (p *RequestPlanner) CheckShortlist(t *loop.T, runner *analysis.SuiteRunner)
 		if test.Failure != nil {
 			p.tests[one.Name].markLostTrials(nil)
 		} else if passes {
-			p.tests[one.Name].markLostTrials(surveyOf(test, true).trials())
+			p.tests[one.Name].markLostTrials(surveyOf(test, p.searched).trials())
 		}
 	}
 	if passes {
@@ -119,14 +120,14 @@ func (p *RequestPlanner) CheckShortlist(t *loop.T, runner *analysis.SuiteRunner)
 	p.advanceShortlist()
 }
 
-// markLostTrials marks the test's trials that are not among those which it has in the run of a list.
+// markLostTrials marks the test's trials that lose all their aims in the run of a list. kept are the trials of that run.
 func (s *plannedTest) markLostTrials(kept []trial) {
-	isKept := map[string]bool{}
+	keptAims := map[string][]planning.Aim{}
 	for _, t := range kept {
-		isKept[t.place] = true
+		keptAims[t.place] = t.aims
 	}
 	for i, t := range s.untried {
-		s.untried[i].blocksList = !isKept[t.place]
+		s.untried[i].blocksList = !slices.ContainsFunc(t.aims, func(aim planning.Aim) bool { return slices.Contains(keptAims[t.place], aim) })
 	}
 }
 

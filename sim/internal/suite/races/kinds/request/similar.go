@@ -40,7 +40,7 @@ func similarSchedules(saved races.Schedule, r *suite.SuiteResult, isUnapplied bo
 		moves = similar.MovesIfUnapplied
 	}
 	for i, e := range longer.Entries {
-		for k, f := range e.Faults[:min(len(e.Faults), races.MaxShortened)] {
+		for k, f := range e.Faults[:min(len(e.Faults), races.MaxMoved)] {
 			others := similarOperations(f, r.Test(e.Name))
 			for _, o := range others[:min(len(others), moves)] {
 				moved := slices.Clone(e.Faults)

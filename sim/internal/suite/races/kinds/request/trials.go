@@ -12,15 +12,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
-// A trial is what one round does to one test.
+// A trial is a set of faults that one round gives to one test.
 type trial struct {
+	// TrialKey is 0 for a spare trial, which the plan leaves out.
 	planning.TrialKey
-	// place says what the trial covers. Other tests may have trials of the same place. name is the place without its lines.
-	place, name string
+	// place says which faults the trial has. Other tests may have trials of the same place.
+	place string
 	// rank puts the trials that find most before the others.
 	rank int
-	// rule may have state, so a trial runs once.
-	rule suite.Rule
+	aims []planning.Aim
+	// nearness is the planning.NearnessOf the aims.
+	nearness int
+	footprint
+	// rules may have state, so a trial runs once.
+	rules []suite.Rule
 	// blocksList reports that the trial needs a test which the next shortlist leaves out.
 	blocksList bool
 }
@@ -32,37 +37,32 @@ const (
 	rankSecond        // another type of fault at a place that has had one
 )
 
-// A survey holds what the reference run shows of one test.
+// A survey holds what a run shows of one test.
 type survey struct {
 	planning.FaultLimits
-	// operations are those that can take a fault, without their changes.
-	operations []*suite.Operation
+	searched *planning.SearchedSuite
+	test     string
+	// operations are those that can take a fault.
+	operations []*predicted
 	// failable are those among them that have changed something, and that the search may fail.
-	failable  []*suite.Operation
+	failable  []*predicted
 	conflicts []objectConflict
 }
 
-// maxRepeats is how many operations of one name a survey keeps. Further ones are polls, or the passes of a loop.
-const maxRepeats = 24
-
-func surveyOf(t *suite.TestRun, withErrors bool) *survey {
-	s := &survey{FaultLimits: planning.LimitsOf(t.Waits), conflicts: objectConflictsOf(t.Operations)}
-	for _, o := range t.Operations {
-		if o.Point.Verb == suite.VerbRead || o.Point.N > maxRepeats {
-			continue
-		}
-		kept := *o
-		kept.Changes, s.operations = nil, append(s.operations, &kept)
-		if withErrors && o.MayFail() && len(o.Changes) > 0 && o.Point.Object != suite.Leftover {
-			s.failable = append(s.failable, &kept)
+func surveyOf(t *suite.TestRun, searched *planning.SearchedSuite) *survey {
+	s := &survey{FaultLimits: planning.LimitsOf(t.Waits), searched: searched, test: t.Name, conflicts: objectConflictsOf(t.Operations)}
+	s.operations = predict(t.Operations, s.Long)
+	for _, o := range s.operations {
+		if searched.MayFailWrites && o.MayFail() && o.hasChanges && o.Point.Object != suite.Leftover {
+			s.failable = append(s.failable, o)
 		}
 	}
 	return s
 }
 
-// trials returns the trials that cover each place of a test once.
+// trials returns one trial for each place of a test. The plan takes only some of them.
 func (s *survey) trials() []trial {
-	all := &trialList{limits: s.FaultLimits, hasPlace: map[string]bool{}}
+	all := &trialList{hasPlace: map[string]bool{}}
 	s.varySpeeds(all)
 	s.delayRecorder(all)
 	s.failWrites(all)
@@ -73,38 +73,46 @@ func (s *survey) trials() []trial {
 
 // A trialList collects the first trial of each place.
 type trialList struct {
-	limits   planning.FaultLimits
 	trials   []trial
 	hasPlace map[string]bool
 }
 
-// add is for a place that names no line.
-func (all *trialList) add(rank int, place string, rules ...suite.Rule) {
-	all.addAtLine(rank, place, place, rules...)
-}
-
-func (all *trialList) addAtLine(rank int, name, place string, rules ...suite.Rule) {
-	if !all.hasPlace[place] {
-		all.hasPlace[place] = true
-		all.trials = append(all.trials, trial{place: place, name: name, rank: rank, rule: all.limits.Restrain(runquery.Either(rules...))})
+func (all *trialList) add(t trial, rules ...suite.Rule) {
+	if !all.hasPlace[t.place] {
+		all.hasPlace[t.place] = true
+		t.rules = rules
+		t.nearness = planning.NearnessOf(t.aims)
+		all.trials = append(all.trials, t)
 	}
 }
 
-func (s *survey) has(m runquery.OperationMatcher) bool { return slices.ContainsFunc(s.operations, m) }
+func anyOperation(*suite.Operation) bool { return true }
+
+func (s *survey) has(m runquery.OperationMatcher) bool {
+	return slices.ContainsFunc(s.operations, func(o *predicted) bool { return m(o.Operation) })
+}
+
+// broad returns a trial that every test gets.
+func (s *survey) broad(place string, otherAims ...planning.Aim) trial {
+	return trial{place: place, rank: rankBroad, aims: append(s.ownAim(place), otherAims...)}
+}
 
 // varySpeeds makes the test or the controllers slower as a whole.
 func (s *survey) varySpeeds(all *trialList) {
-	if s.has(runquery.IsControllerWrite) {
-		all.add(rankBroad, "slow controller", runquery.Late(runquery.IsControllerWrite, s.Long))
-		all.add(rankPlace, "slightly slow controller", runquery.Late(runquery.IsControllerWrite, s.Short), runquery.Late(runquery.IsEvent, s.Short))
-		all.add(rankPlace, "events overtake replies", runquery.AnsweredLate(runquery.IsControllerWrite, s.Short))
+	if writes := s.matching(runquery.IsControllerWrite); len(writes) > 0 {
+		all.add(s.broad("slow controller", s.delayAims(s.heldBySlowController())...), runquery.Late(runquery.IsControllerWrite, s.Long))
+		all.add(trial{place: "slightly slow controller", rank: rankPlace, aims: s.lineAims("is slightly late", writes...)},
+			runquery.Late(runquery.IsControllerWrite, s.Short), runquery.Late(runquery.IsEvent, s.Short))
+		all.add(trial{place: "events overtake replies", rank: rankPlace, aims: s.lineAims("is overtaken by its event", writes...)},
+			runquery.AnsweredLate(runquery.IsControllerWrite, s.Short))
 	}
 	if s.has(runquery.IsTestWrite) {
-		all.add(rankBroad, "fast controller", runquery.AnsweredLate(runquery.IsTestWrite, s.Long))
-		all.add(rankPlace, "slow test", runquery.Late(runquery.ByTest, s.Short))
+		all.add(s.broad("fast controller"), runquery.AnsweredLate(runquery.IsTestWrite, s.Long))
+		all.add(trial{place: "slow test", rank: rankPlace, aims: s.pairAims(isLate, s.matching(runquery.IsTestRead), anyOperation)},
+			runquery.Late(runquery.ByTest, s.Short))
 	}
 	if s.has(runquery.IsTestUpdate) && s.has(runquery.IsControllerWrite) { // a controller writes between the test's read and its update
-		all.add(rankBroad, "late updates of the test", runquery.Late(runquery.IsTestUpdate, s.Long), runquery.Late(runquery.IsControllerWrite, s.Short))
+		all.add(s.broad("late updates of the test"), runquery.Late(runquery.IsTestUpdate, s.Long), runquery.Late(runquery.IsControllerWrite, s.Short))
 	}
 }
 
@@ -114,32 +122,53 @@ func (s *survey) delayRecorder(all *trialList) {
 	readsEvents := func(o *suite.Operation) bool { return runquery.IsTestRead(o) && o.Point.Kind == "Event" }
 	recordsEvent := func(o *suite.Operation) bool { return runquery.IsControllerWrite(o) && o.Point.Kind == "Event" }
 	if s.has(readsEvents) && s.has(recordsEvent) {
-		all.add(rankBroad, "slow recorder", runquery.Late(recordsEvent, s.Long))
+		all.add(s.broad("slow recorder", s.delayAims(s.matching(recordsEvent))...), runquery.Late(recordsEvent, s.Long))
 	}
 }
 
 // delayEach delays one watch, or the operations of one name.
 func (s *survey) delayEach(all *trialList) {
-	isReadByTest := func(o *suite.Operation) bool { return o.ByTest() && !o.IsWrite() }
 	for _, o := range s.operations {
-		kind, name := o.Point.Kind, o.Point.Name()
-		switch {
-		case o.Point.Object == suite.Leftover || isReadByTest(o):
-		case o.IsEvent():
-			all.add(rankBroad, "stale cache of "+kind, runquery.Late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.Long))
-			all.add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
-		case o.ByTest():
-			all.add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
-		default:
-			all.add(rankPlace, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
-		}
-		if !runquery.IsControllerWrite(o) || o.Point.Object == suite.Leftover || state.IsHeartbeat(o.Object, nil) {
+		place := "late " + o.Point.Name()
+		if all.hasPlace[place] || o.Point.Object == suite.Leftover || runquery.IsTestRead(o.Operation) {
 			continue
 		}
-		all.add(rankSecond, "late reply to "+name, runquery.AnsweredLate(runquery.Named(o.Point), s.Long))
-		if updatesKind := func(o *suite.Operation) bool { return runquery.IsTestUpdate(o) && o.Point.Kind == kind }; s.has(updatesKind) {
-			all.add(rankPlace, "conflict with "+name, runquery.Late(runquery.Named(o.Point), s.Long), runquery.Late(updatesKind, s.Long+s.Short))
+		named := s.matching(runquery.Named(o.Point))
+		late := trial{place: place, rank: rankSecond, footprint: footprintOf(isLate, named)}
+		switch {
+		case o.IsEvent():
+			s.delayWatch(all, o.Point.Kind)
+			late.aims = s.pairAims(isLateAlone, named, anyOperation)
+		case o.ByTest(): // the broad trials let the test pause at each of its writes
+		default:
+			late.rank = rankPlace
+			late.aims = s.delayAims(named)
 		}
+		all.add(late, runquery.Late(runquery.Named(o.Point), s.Long))
+		if runquery.IsControllerWrite(o.Operation) && !state.IsHeartbeat(o.Object, nil) {
+			s.holdWrites(all, named)
+		}
+	}
+}
+
+// delayWatch makes one cache stale.
+func (s *survey) delayWatch(all *trialList, kind string) {
+	isOfWatch := func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }
+	events := s.matching(isOfWatch)
+	stale := trial{place: "stale cache of " + kind, rank: rankBroad, aims: s.delayAims(events), footprint: footprintOf(isLate, events)}
+	all.add(stale, runquery.Late(isOfWatch, s.Long))
+}
+
+// holdWrites takes a controller's writes of one name. It delays their replies, and lets them land just before the test's update.
+func (s *survey) holdWrites(all *trialList, writes []*predicted) {
+	point := writes[0].Point
+	isNamed := runquery.Named(point)
+	all.add(trial{place: "late reply to " + point.Name(), rank: rankSecond, aims: s.lineAims(isAnsweredLate, writes...), footprint: footprintOf(isAnsweredLate, writes)},
+		runquery.AnsweredLate(isNamed, s.Long))
+	updatesKind := func(o *suite.Operation) bool { return runquery.IsTestUpdate(o) && o.Point.Kind == point.Kind }
+	if s.has(updatesKind) {
+		all.add(trial{place: "conflict with " + point.Name(), rank: rankPlace, aims: s.pairAims("conflicts", writes, updatesKind)},
+			runquery.Late(isNamed, s.Long), runquery.Late(updatesKind, s.Long+s.Short))
 	}
 }
 
@@ -151,26 +180,35 @@ const maxFailedWrites = 5
 // failWrites fails the controllers' writes: first one attempt at every line together, and then each line in other ways.
 func (s *survey) failWrites(all *trialList) {
 	var lines []string
-	writes := map[string][]*suite.Operation{}
+	writes := map[string][]*predicted{}
 	for _, o := range s.failable {
-		line := runquery.LineOf(o)
+		line := runquery.LineOf(o.Operation)
 		writes[line] = append(writes[line], o)
 		if len(writes[line]) == 1 {
 			lines = append(lines, line)
 		}
 	}
 	for some := range slices.Chunk(lines, maxFailedWrites) {
-		all.addAtLine(rankBroad, "first attempts", "first attempts up to "+some[len(some)-1], firstAttempts(some).Gets(refusal))
+		first := trial{place: "first attempts up to " + some[len(some)-1], rank: rankBroad}
+		for _, line := range some {
+			first.aims = append(first.aims, s.situatedAims("fails at first", writes[line][0])...)
+		}
+		all.add(first, firstAttempts(some).Gets(refusal))
 	}
 	for _, line := range lines {
 		last := writes[line][len(writes[line])-1] // an earlier failure is often repaired by an unrelated event
-		action := last.Point.Action()
-		for i, f := range errorsAt(last) {
+		for i, f := range errorsAt(last.Operation) {
 			effect := f.Effect.(fault.Effect).Text()
-			all.addAtLine(min(rankPlace+i, rankSecond), action+" "+effect, line+" "+effect, runquery.At(last.Point).Gets(f))
+			failing := trial{place: line + " " + effect, rank: rankSecond, aims: s.lineAims(effect, last)}
+			if i == 0 {
+				failing.rank = rankPlace
+				failing.aims = s.situatedAims(effect, last)
+			}
+			all.add(failing, runquery.At(last.Point).Gets(f))
 		}
 		// The back-off after an outage is about as long as the outage.
-		all.addAtLine(rankSecond, "outage of "+action, "outage of "+line, runquery.During(func(o *suite.Operation) bool { return o.MayFail() && runquery.LineOf(o) == line }, s.Long/2).Gets(refusal))
+		isAtLine := func(o *suite.Operation) bool { return o.MayFail() && runquery.LineOf(o) == line }
+		all.add(trial{place: "outage of " + line, rank: rankSecond, aims: s.lineAims("has an outage", writes[line][0])}, runquery.During(isAtLine, s.Long/2).Gets(refusal))
 	}
 }
 

@@ -5,7 +5,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // An objectConflict is a write of a controller that is followed by another actor's write to the same object.
@@ -14,6 +16,8 @@ type objectConflict struct {
 	// place names the lines of both writes, and gap is the time between the two requests.
 	place string
 	gap   time.Duration
+	// lines are those of both writes.
+	lines [][]wire.StackLine
 	// isOfTest reports that the second write is the test's.
 	isOfTest bool
 }
@@ -35,6 +39,7 @@ func objectConflictsOf(all []*suite.Operation) (conflicts []objectConflict) {
 			conflicts = append(conflicts, objectConflict{
 				first: previous.Point, second: o.Point, isOfTest: o.ByTest(),
 				place: runquery.LineOf(previous) + " against " + runquery.LineOf(o), gap: o.Raised - previous.Raised,
+				lines: [][]wire.StackLine{linesOf(previous), linesOf(o)},
 			})
 		}
 	}
@@ -49,13 +54,13 @@ func (s *survey) reverseWrites(all *trialList) {
 		if delay+s.Short > s.Allowance {
 			continue
 		}
-		name := c.first.Name() + " against " + c.second.Name()
+		aims := []planning.Aim{s.searched.AimAt(c.first.Name()+" is overtaken by "+c.second.Name(), c.lines...)}
 		held := runquery.Late(runquery.At(c.first), delay)
 		if !c.isOfTest {
-			all.addAtLine(rankPlace, name, c.place, held)
+			all.add(trial{place: c.place, rank: rankPlace, aims: aims}, held)
 			continue
 		}
 		// The write lands after the test has read the object, and before the test's own write.
-		all.addAtLine(rankBroad, name, c.place, held, runquery.Late(runquery.At(c.second), delay+s.Short))
+		all.add(trial{place: c.place, rank: rankBroad, aims: aims}, held, runquery.Late(runquery.At(c.second), delay+s.Short))
 	}
 }

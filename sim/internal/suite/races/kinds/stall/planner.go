@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -27,7 +26,7 @@ func fewParallel(subjects []*planning.SearchedTest, random *rand.Rand) []*planni
 	return slices.DeleteFunc(slices.Clone(subjects), func(s *planning.SearchedTest) bool { return isSpared[s.ParallelTest] })
 }
 
-// A stallPlanner implements planning.Planner for stalls.
+// A stallPlanner implements planning.Planner and planning.AimingPlanner for stalls.
 type stallPlanner struct {
 	searched *planning.SearchedSuite
 	// surveys holds the survey of each test that can stall, by name.
@@ -50,12 +49,38 @@ func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([
 	if s == nil {
 		return nil, false
 	}
-	keyOf := planning.KeyMaker(races.OfStalls, test.Name)
-	for i, t := range s.untried {
-		s.untried[i].TrialKey = keyOf(t.name())
+	for i, t := range s.spare {
+		s.spare[i].nearness = p.searched.Nearness(t.aim.line, t.aim.rival)
 	}
 	p.surveys[test.Name] = s
-	return planning.KeysOf(s.untried...), true
+	return nil, true
+}
+
+// ChooseTrials implements planning.AimingPlanner. A round of a suite with a cluster runs all tests, so there no test is cheaper
+// than another.
+func (p *stallPlanner) ChooseTrials() (plan []planning.TrialKey) {
+	tests := p.searched.TestsThat(p.canStall)
+	var candidates []planning.Candidate
+	for _, test := range tests {
+		cost := planning.PointsPerRound
+		if unit := p.searched.Units[test.Name]; unit != nil {
+			cost += unit.Points
+		}
+		for _, t := range p.surveys[test.Name].spare {
+			candidates = append(candidates, planning.Candidate{Test: test.Name, Cost: cost, Aims: t.plannedAims(p.searched)})
+		}
+	}
+	keys := planning.Cover(candidates)
+	for _, test := range tests {
+		s := p.surveys[test.Name]
+		for i := range s.spare {
+			s.spare[i].TrialKey = keys[i]
+		}
+		keys = keys[len(s.spare):]
+		s.untried, s.spare = planning.Divide(planning.TrialKey.IsPlanned, s.spare)
+		plan = append(plan, planning.KeysOf(s.untried...)...)
+	}
+	return plan
 }
 
 // Offer implements planning.Planner. Another search has covered the aims of the trials that are held back.
@@ -72,6 +97,10 @@ func (p *stallPlanner) canStall(s *planning.SearchedTest) bool { return p.survey
 
 func (p *stallPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
 	return p.canStall(s) && len(p.surveys[s.Name].untried) > 0
+}
+
+func (p *stallPlanner) hasSpareFor(s *planning.SearchedTest) bool {
+	return p.canStall(s) && len(p.surveys[s.Name].spare) > 0
 }
 
 // HasTrials implements planning.Planner.
@@ -115,9 +144,12 @@ const (
 func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	p.dealt++
 	r.Plan.Stalls = map[string]wire.StallPlan{}
-	isRandom := p.dealt%noiseInterval == 0 || !p.HasTrials()
 	wanted := p.hasTrialsFor
-	if isRandom {
+	if !p.HasTrials() {
+		wanted = p.hasSpareFor
+	}
+	isRandom := p.dealt%noiseInterval == 0 || !p.searched.AnyTest(wanted)
+	if isRandom || p.searched.Units == nil { // without units, the round runs all tests anyway
 		wanted = p.canStall
 	}
 	draw := p.searched.DrawOf(r)
@@ -131,9 +163,19 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 			r.Plan.Stalls[s.Name] = p.surveys[s.Name].randomPlan(random)
 			continue
 		}
-		pack := p.deal(p.surveys[s.Name])
+		survey := p.surveys[s.Name]
+		var pack []stallTrial
+		pack, survey.untried = p.deal(survey, nil, survey.untried)
+		if len(pack) > 0 {
+			r.Covers[s.Name] = planning.KeysOf(pack...)
+		}
+		// No memory has the spare trials, so each search takes them in another order.
+		random.Shuffle(len(survey.spare), func(i, k int) { survey.spare[i], survey.spare[k] = survey.spare[k], survey.spare[i] })
+		pack, survey.spare = p.deal(survey, pack, survey.spare)
+		if len(pack) == 0 {
+			continue
+		}
 		r.Plan.Stalls[s.Name] = planOf(pack)
-		r.Covers[s.Name] = planning.KeysOf(pack...)
 		if slices.ContainsFunc(pack, stallTrial.IsInSetUp) { // a repetition has no set-up
 			r.NeedsOwnProcess = true
 		}
@@ -145,16 +187,19 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	return r
 }
 
-// deal takes a test's next trial, and with it the most promising ones that fit beside it.
-func (p *stallPlanner) deal(s *stallSurvey) (pack []stallTrial) {
+// deal adds the most promising of some trials to a pack, as far as they fit, and returns the others too.
+func (p *stallPlanner) deal(s *stallSurvey, pack, trials []stallTrial) (filled, left []stallTrial) {
+	if len(pack) == maxPacked {
+		return pack, trials
+	}
 	scores := map[stallAim]int{}
-	for _, t := range s.untried {
+	for _, t := range trials {
 		scores[t.aim] = p.score(t)
 	}
-	slices.SortStableFunc(s.untried, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
-	pack, s.untried = s.nextPack(s.untried)
-	p.countUses(pack)
-	return pack
+	slices.SortStableFunc(trials, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
+	filled, left = s.fill(pack, trials)
+	p.countUses(filled[len(pack):])
+	return filled, left
 }
 
 func (p *stallPlanner) countUses(trials []stallTrial) {
@@ -164,8 +209,8 @@ func (p *stallPlanner) countUses(trials []stallTrial) {
 	}
 }
 
-// nextPack divides trials into the first ones that fit into one round, and the others.
-func (s *stallSurvey) nextPack(trials []stallTrial) (pack, left []stallTrial) {
+// fill adds the first trials that fit into one round to a pack, and returns the others too.
+func (s *stallSurvey) fill(pack, trials []stallTrial) (_, left []stallTrial) {
 	for i, t := range trials {
 		switch {
 		case len(pack) == maxPacked:
@@ -225,13 +270,13 @@ func (p *stallPlanner) score(t stallTrial) int {
 	if p.tests[t.aim] >= coveringTests {
 		score += coveredPenalty
 	}
-	return score
+	return score - t.nearness
 }
 
 // roundsLeft returns about how many rounds with trials the untried ones need.
 func (s *stallSurvey) roundsLeft() (rounds int) {
 	for left := s.untried; len(left) > 0; rounds++ {
-		_, left = s.nextPack(left)
+		_, left = s.fill(nil, left)
 	}
 	return rounds
 }

@@ -21,7 +21,7 @@ func similarStalls(saved races.Schedule, r *suite.SuiteResult, isUnapplied bool)
 			continue
 		}
 		long := StallLimitsOf(test, r).Long
-		for k, f := range e.Faults[:min(len(e.Faults), races.MaxShortened)] {
+		for k, f := range e.Faults[:min(len(e.Faults), races.MaxMoved)] {
 			point, isStall := wire.ParseSyncPoint(f.Point)
 			if !isStall {
 				continue
@@ -57,7 +57,7 @@ func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResu
 	if count > 0 || survey == nil {
 		return points
 	}
-	for _, t := range survey.untried {
+	for _, t := range survey.spare {
 		if !slices.Contains(points, t.SyncPoint) {
 			points = append(points, t.SyncPoint)
 		}

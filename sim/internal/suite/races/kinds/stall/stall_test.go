@@ -18,11 +18,12 @@ func TestStallsThatOtherTestsHaveHadComeLast(t *testing.T) {
 	own := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Minute}, aim: stallAim{visit: 1}, rank: 5}
 	all := newStallPlanner(nil)
 	for range coveringTests {
-		racestest.ExpectEqual(t, "stall of an early test", all.deal(&stallSurvey{untried: []stallTrial{shared, own}})[0].Delay, shared.Delay)
+		early, _ := all.deal(new(stallSurvey), nil, []stallTrial{shared, own})
+		racestest.ExpectEqual(t, "stall of an early test", early[0].Delay, shared.Delay)
 	}
-	late := &stallSurvey{untried: []stallTrial{shared, own}}
-	racestest.ExpectEqual(t, "first stall of a later test", all.deal(late)[0].Delay, own.Delay)
-	racestest.ExpectEqual(t, "its second stall", all.deal(late)[0].Delay, shared.Delay)
+	late, left := all.deal(new(stallSurvey), nil, []stallTrial{shared, own})
+	racestest.ExpectEqual(t, "first stall of a later test", late[0].Delay, own.Delay)
+	racestest.ExpectEqual(t, "its second stall", left[0].Delay, shared.Delay)
 }
 
 // conflictOf returns the conflict of a first visit with a line of the user's in another goroutine.
@@ -43,6 +44,7 @@ func firstPack(places ...wire.SurveyedPlace) (names []string) {
 func plannerOf(test *suite.TestRun) *stallPlanner {
 	p := newStallPlanner(&planning.SearchedSuite{Tests: []*planning.SearchedTest{{Name: test.Name}}})
 	p.Add(test, &suite.SuiteResult{Tests: []*suite.TestRun{test}})
+	p.ChooseTrials()
 	return p
 }
 
@@ -125,7 +127,7 @@ func TestAStallOutlastsTheGapOfItsConflict(t *testing.T) {
 		conflict := conflictOf(0, 1, 0)
 		conflict.Gap = gap
 		survey := stallSurveyOf(racestest.SurveyedTest("TestA", racestest.LockPlace("own", true, conflict)), &suite.SuiteResult{})
-		outlasts := slices.ContainsFunc(survey.untried, func(trial stallTrial) bool { return trial.Delay > gap })
+		outlasts := slices.ContainsFunc(survey.spare, func(trial stallTrial) bool { return trial.Delay > gap })
 		racestest.ExpectEqual(t, "a trial outlasts "+gap.String(), outlasts, want)
 	}
 }

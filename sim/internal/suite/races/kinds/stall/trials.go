@@ -13,6 +13,7 @@ import (
 
 // A stallTrial is one stall that a round gives to one test, usually together with others.
 type stallTrial struct {
+	// TrialKey is 0 for a spare trial, which the plan leaves out.
 	planning.TrialKey
 	wire.PlannedStall
 	// partner, if set, holds the rival until the stall has ended, so that the stalled goroutine comes between two of its steps.
@@ -20,19 +21,33 @@ type stallTrial struct {
 	aim     stallAim
 	// rank puts the trials that find most before the others.
 	rank int
+	// nearness is the planning.SearchedSuite.Nearness of both lines.
+	nearness int
 	// at is the time of the visit in the reference run, and goroutine its wire.StallSpot.Goroutine. rival is the goroutine
 	// that is to overtake, or noRival.
 	at               time.Duration
 	goroutine, rival int
 	// holdsTest reports that the stall makes the test late, and not the code that runs beside it.
 	holdsTest bool
+	// hasOwnRival reports that the rival's line is the user's, and isAmongLibraries that neither side of a conflict has such a line.
+	hasOwnRival, isAmongLibraries bool
 }
 
 const noRival = -1
 
-// name is the trial's aim with functions in place of lines.
-func (t stallTrial) name() string {
-	return fmt.Sprint(t.Name, " against ", t.aim.rival.Function, " ", t.aim.visit, t.aim.length, t.aim.hasPartner)
+// plannedAims returns what the plan knows of a trial's aim. It goes by the user's lines: all locks of a library that race with
+// one such line are one aim, and a race between two libraries has none.
+func (t stallTrial) plannedAims(searched *planning.SearchedSuite) []planning.Aim {
+	if t.isAmongLibraries {
+		return nil
+	}
+	aim := t.aim
+	if !t.hasOwnRival {
+		aim.rival = wire.StackLine{}
+		aim.visit = min(aim.visit, 1)
+	}
+	relation := fmt.Sprint("stall ", aim.verb, aim.visit, aim.length, aim.hasPartner)
+	return []planning.Aim{searched.AimAt(relation, []wire.StackLine{aim.line}, []wire.StackLine{aim.rival})}
 }
 
 // A stallAim is what a trial covers. A test has one trial for each aim, and other tests may have the same aims.
@@ -50,8 +65,10 @@ type stallAim struct {
 // A stallSurvey holds what the reference run shows of one test's goroutines.
 type stallSurvey struct {
 	stallLimits
-	// held are the trials that planning.Planner.Offer has held back.
+	// untried and held are the trials of the plan. planning.Planner.Offer has held back the latter.
 	untried, held []stallTrial
+	// spare holds the other trials. They fill the room that the planned ones leave in a round.
+	spare []stallTrial
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
 }
@@ -76,7 +93,7 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 			s.weight += p.Weight(n + 1)
 		}
 	}
-	s.untried = distinctTrials(candidates)
+	s.spare = distinctTrials(candidates)
 	return s
 }
 
@@ -133,6 +150,8 @@ func (s *stallSurvey) reversals(p *wire.SurveyedPlace) (all []stallTrial) {
 		t.rival = c.RivalGoroutine
 		t.aim.rival = c.Rival
 		t.aim.visit = earlier[c.Rival]
+		t.hasOwnRival = c.RivalIsOwn
+		t.isAmongLibraries = rankOfConflict(p, c) == rankLibraryPair
 		if t.Delay > max(s.Long, s.longest) {
 			continue
 		}
@@ -157,6 +176,7 @@ func (s *stallSurvey) insertions(p *wire.SurveyedPlace) (all []stallTrial) {
 		t.partner = wire.PlannedStall{SyncPoint: c.RivalPoint, Delay: 2 * planning.BriefStall}
 		t.rival = c.RivalGoroutine
 		t.aim.rival = c.Rival
+		t.hasOwnRival = c.RivalIsOwn
 		t.aim.visit = i
 		t.aim.hasPartner = true
 		all = append(all, t)
@@ -217,6 +237,7 @@ func (s *stallSurvey) otherLengths(usual stallTrial, p *wire.SurveyedPlace) (all
 	for _, length := range lengths {
 		t := usual
 		t.Delay = length
+		t.hasOwnRival = false
 		t.aim = stallAim{line: usual.aim.line, verb: usual.aim.verb, length: length}
 		t.rank += rankStep
 		all = append(all, t)

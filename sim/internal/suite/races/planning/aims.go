@@ -1,0 +1,86 @@
+package planning
+
+import (
+	"fmt"
+	"hash/fnv"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+)
+
+// An Aim is an order that a trial is meant to cause, such as "the read at this line misses the write at that one". All tests
+// that run the same lines have the same aim, and the plan tries it in one of them.
+type Aim struct {
+	// key digests the text of the lines and not their numbers, so it survives an edit elsewhere.
+	key TrialKey
+	// nearness is the Nearness of those lines.
+	nearness int
+}
+
+// reachOfChange is how many lines from a change a line may be to count as near. It is about the length of a function.
+const reachOfChange = 50
+
+// Nearness is greatest if one of some lines is a changed one, and 0 if all are far from the change or if there is none.
+func (all *SearchedSuite) Nearness(lines ...wire.StackLine) (greatest int) {
+	for _, line := range lines {
+		for _, changed := range all.Changed {
+			if changed.File == line.File {
+				distance := max(changed.First-line.Line, line.Line-changed.Last, 0)
+				greatest = max(greatest, reachOfChange-distance)
+			}
+		}
+	}
+	return greatest
+}
+
+// NearnessOf returns the greatest Nearness among some aims.
+func NearnessOf(aims []Aim) (greatest int) {
+	for _, aim := range aims {
+		greatest = max(greatest, aim.nearness)
+	}
+	return greatest
+}
+
+// AimAt returns the aim of a relation between some stacks. The relation must name its kind of fault, and no line number.
+func (all *SearchedSuite) AimAt(relation string, stacks ...[]wire.StackLine) Aim {
+	digest := fnv.New64a()
+	fmt.Fprintln(digest, relation)
+	for _, stack := range stacks {
+		for _, line := range stack {
+			fmt.Fprintln(digest, all.nameOf(line))
+		}
+		fmt.Fprintln(digest)
+	}
+	return Aim{key: TrialKey(digest.Sum64()), nearness: all.Nearness(slices.Concat(stacks...)...)}
+}
+
+// nameOf returns the file and the text of a line. Without the source, the number has to do.
+func (all *SearchedSuite) nameOf(line wire.StackLine) string {
+	names, isRead := all.lineNames[line.File]
+	if !isRead {
+		source, _ := os.ReadFile(all.Module.Absolute(line.File))
+		names = namesOfLines(line.File, string(source))
+		if all.lineNames == nil {
+			all.lineNames = map[string][]string{}
+		}
+		all.lineNames[line.File] = names
+	}
+	if line.Line < 1 || line.Line > len(names) {
+		return line.String() + line.Function
+	}
+	return names[line.Line-1]
+}
+
+// namesOfLines tells equal lines apart by their count.
+func namesOfLines(file, source string) (names []string) {
+	counts := map[string]int{}
+	for line := range strings.Lines(source) {
+		text := strings.TrimSpace(line)
+		counts[text]++
+		names = append(names, file+" "+text+" "+strconv.Itoa(counts[text]))
+	}
+	return names
+}

@@ -1,0 +1,27 @@
+package search
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+)
+
+// This file lets the planner of requests learn from the rounds. The loop deals rounds ahead of their results, and further ahead
+// with more jobs. So what a round has shown counts only from a fixed later round on, before which the search waits for all results.
+
+// sequelInterval is the number of rounds between two such waits.
+const sequelInterval = 32
+
+// learnsFrom reports whether the planner of requests sees the run of a round. A shard that runs only some rounds learns nothing,
+// because its further rounds would differ from those of the other shards.
+func (s *suiteSearch) learnsFrom(r planning.SearchRound) bool {
+	return r.Kind == races.OfRequests && len(r.Covers) > 0 && !s.options.dividesRounds()
+}
+
+func (all *rounds) areSequelsDue() bool {
+	return all.dealt >= all.sequelsAt+sequelInterval && all.lastWithTrials > all.sequelsAt
+}
+
+func (all *rounds) releaseSequels() {
+	all.sequelsAt = all.dealt
+	all.requests.ReleaseSequels()
+}
