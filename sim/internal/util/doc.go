@@ -5,6 +5,7 @@
 // unchanged.
 //
 //   - abridge shortens lists for messages.
+//   - buildid identifies the content of an executable.
 //   - diskcache manages vmreplay's cache folder, and the temporary folder of a command.
 //   - filelock locks files and folders against other processes.
 //   - frozen remembers what has been computed from an OpenAPI schema.

@@ -1,9 +1,7 @@
 package bundle
 
 import (
-	"bytes"
 	"crypto/sha256"
-	"debug/elf"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +10,8 @@ import (
 	"sync"
 
 	"golang.org/x/mod/semver"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/buildid"
 )
 
 // Platform is that of this process.
@@ -29,7 +29,7 @@ var version = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	sum, err := HashOfProgram(path)
+	sum, err := buildid.Hash(path)
 	return "build " + sum, err
 })
 
@@ -43,20 +43,6 @@ func IsLater(other, own string) bool {
 func (b *Bundle) Prebuilt() bool {
 	own, err := Version()
 	return err == nil && b.Version == own
-}
-
-// HashOfProgram returns an abbreviated hash of an executable. Hashing all of vmreplay takes up to a second, so the build ID
-// stands for the file, if it has one. The go command derives that ID from the content of the executable.
-func HashOfProgram(path string) (string, error) {
-	if program, err := elf.Open(path); err == nil {
-		defer program.Close()
-		if section := program.Section(".note.go.buildid"); section != nil {
-			if note, err := section.Data(); err == nil && bytes.Count(note, []byte("/")) == 3 { // an ID from -buildid has no parts
-				return fmt.Sprintf("%.12x", sha256.Sum256(note[bytes.LastIndexByte(note, '/'):])), nil
-			}
-		}
-	}
-	return hashOf(path)
 }
 
 // hashOf returns an abbreviated hash of a file.

@@ -71,12 +71,12 @@ func (t cachingTest) lockSlots() (cacheable []cacheableSuite) {
 	if !g.MayBeCached() || !p.session.MayUseCache(p.Env) {
 		return nil
 	}
-	settings, err := p.session.CacheSettings()
+	key, err := resultcache.NewKey(p.session)
 	earlier := p.session.Records()
 	if err != nil || earlier.Damage != nil {
 		return nil
 	}
-	slots := resultcache.Slots{Flags: g.CacheFlags()}
+	slots := resultcache.Slots{Flags: g.CacheFlags(), Key: key}
 	for _, l := range p.listed {
 		dir := userfile.RealPath(l.Dir)
 		isPlanned := l.Match != nil && l.ForTest == "" && slices.Contains(t.record.Planned, dir)
@@ -85,8 +85,7 @@ func (t cachingTest) lockSlots() (cacheable []cacheableSuite) {
 		if !isPlanned || hasFailed || l.ImportPath == goargs.PackageOfFiles {
 			continue
 		}
-		// The settings have the shard's number, but the other packages of the command decide whether this suite is divided.
-		slots.Settings = fmt.Sprint(settings, t.record.Sharded.Divides(l.ImportPath))
+		slots.Key.IsDivided = t.record.Sharded.Divides(l.ImportPath)
 		if slot, err := slots.Lock(dir); err == nil {
 			cacheable = append(cacheable, cacheableSuite{Slot: slot, importPath: l.ImportPath, dir: dir})
 		}

@@ -54,7 +54,7 @@ func (p project) write(name, text string) {
 }
 
 func (p project) lock(settings string) *Slot {
-	slot, err := (&Slots{Settings: settings}).Lock(p.dir)
+	slot, err := (&Slots{Key: ResultKey{settings: settings}}).Lock(p.dir)
 	if err != nil {
 		p.Fatal(err)
 	}
@@ -219,7 +219,7 @@ func TestWhatRemovesAResult(t *testing.T) {
 	}
 	forget := func(p project) { Forget(p.dir) }
 	otherSettings := func(p project) {
-		if slot, err := (&Slots{Settings: "seed 2"}).Lock(p.dir); err == nil {
+		if slot, err := (&Slots{Key: ResultKey{settings: "seed 2"}}).Lock(p.dir); err == nil {
 			slot.Unlock()
 		}
 	}

@@ -36,8 +36,7 @@ type storedResult struct {
 type Slots struct {
 	// Flags choose among the slots of a package. go test itself compares the flags, so these need not be complete.
 	Flags []string
-	// Settings is all that reaches a run beside the binary, its flags, its files and its variables.
-	Settings string
+	Key   ResultKey
 
 	states stateReader
 }
@@ -56,7 +55,7 @@ func (s *Slots) Lock(dir string) (*Slot, error) {
 	if err != nil {
 		return nil, err
 	}
-	prefix := filepath.Join(path, shortHash(s.Settings)+"-")
+	prefix := filepath.Join(path, s.Key.hash()+"-")
 	slot := &Slot{Result: s.read(prefix), Variable: variableOf(dir) + "=" + prefix, folder: folder}
 	if slot.Result == nil {
 		err = empty(path)

@@ -2,7 +2,6 @@ package session
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"debug/buildinfo"
 	"errors"
 	"fmt"
@@ -139,18 +138,4 @@ func LinkOrCopy(from, to string) error {
 	}
 	_, err = io.Copy(target, source)
 	return cmp.Or(err, target.Close())
-}
-
-// buildOf identifies the build of a binary. The linker writes the build ID near the start of the file on every system, and that
-// ID covers every source file, flag and tool.
-func buildOf(binary string) (string, error) {
-	const headerSize = 32 << 10
-	file, err := os.Open(binary)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	hash := sha256.New()
-	_, err = io.Copy(hash, io.LimitReader(file, headerSize))
-	return fmt.Sprintf("%x", hash.Sum(nil)), err
 }

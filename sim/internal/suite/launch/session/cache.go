@@ -1,50 +1,17 @@
 package session
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"os"
-	"os/exec"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
-	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/resultcache"
 )
 
-// neutralVariables are those of vmreplay's variables that ask nothing of a run.
-var neutralVariables = []string{envSession, wire.EnvHost, diskcache.EnvLimit, isolation.EnvConsent, mask.EnvShared}
-
-// MayUseCache reports whether a go test command with some variables may take results from the cache. Any other variable of
-// vmreplay's forbids that, because it may ask for a by-product of the run, as VMREPLAY_PROFILE does.
+// MayUseCache reports whether a go test command with some variables may take results from the cache.
 func (s *TestSession) MayUseCache(env []string) bool {
-	needsRun := func(entry string) bool {
-		name, value, _ := strings.Cut(entry, "=")
-		return strings.HasPrefix(name, "VMREPLAY_") && value != "" && !slices.Contains(neutralVariables, name)
-	}
-	return s.CachesResults && !slices.ContainsFunc(env, needsRun)
-}
-
-// CacheSettings returns the value of resultcache.Slots.Settings. Each setting counts that is not known to be neutral.
-func (s *TestSession) CacheSettings() (string, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return "", err
-	}
-	build, unread := buildOf(self)
-	settings := *s
-	settings.UserTempDir = ""
-	settings.WorkDir = ""
-	settings.WritesReports = false
-	text, err := json.Marshal(&settings)
-	kubectl, _ := exec.LookPath("kubectl") // WriteAssets shows it to the suite
-	return fmt.Sprintf("%s %q %s", build, kubectl, text), cmp.Or(unread, err)
+	return s.CachesResults && !resultcache.NeedsRun(env, envSession)
 }
 
 // IsFlawless reports whether a run has passed at the first attempt. A TestMain may ignore a failure, or call m.Run again.

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/buildid"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -67,7 +68,7 @@ type BinaryStart struct {
 	// Dir is the binary's folder without symbolic links. Package is that folder relative to Session.WorkDir.
 	Dir, Package string
 	Args         suite.Args
-	// Build is the result of BuildOf, and Variables that of HashVariables.
+	// Build is the result of buildid.Hash, and Variables that of HashVariables.
 	Build, Variables string
 }
 
@@ -78,7 +79,7 @@ func (s *TestSession) DescribeStart(binary string, args suite.Args, env []string
 		return BinaryStart{}, err
 	}
 	start := BinaryStart{Dir: userfile.RealPath(here), Package: suite.RelativeTo(s.WorkDir, here), Args: args, Variables: HashVariables(env)}
-	start.Build, err = buildOf(binary)
+	start.Build, err = buildid.Hash(binary)
 	return start, err
 }
 

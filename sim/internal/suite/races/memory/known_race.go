@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/buildid"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
@@ -78,7 +78,7 @@ func (m *SearchMemory) basisOf(r *races.Race) string {
 
 // codeOf digests what runs when a version of vmreplay searches a suite. It returns "" if the binary cannot be read.
 func codeOf(s *suite.BuiltSuite, version string) string {
-	binary, err := bundle.HashOfProgram(s.Binary)
+	binary, err := buildid.Hash(s.Binary)
 	if err != nil {
 		return ""
 	}

@@ -1,4 +1,4 @@
-package bundle
+package buildid
 
 import (
 	"os"
@@ -19,7 +19,7 @@ func TestProgramsHaveEqualHashesOnlyIfTheyAreEqual(t *testing.T) {
 			t.Fatalf("%v: %s", err, out)
 		}
 		defer os.Remove(program)
-		sum, err := HashOfProgram(program)
+		sum, err := Hash(program)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -30,5 +30,25 @@ func TestProgramsHaveEqualHashesOnlyIfTheyAreEqual(t *testing.T) {
 		if first != again || first == other {
 			t.Errorf("with %q: want the first two hashes to be equal and the third to differ, found %s, %s and %s", id, first, again, other)
 		}
+	}
+}
+
+func TestTheBuildIDStandsForAProgramThatIsNoELFFile(t *testing.T) {
+	hashOf := func(id, code string) string {
+		dir := testfiles.New(t, map[string]string{"program": "header" + startMark + id + endMark + code})
+		sum, err := Hash(filepath.Join(dir, "program"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sum
+	}
+	if hashOf("a/b/c/one", "code") != hashOf("a/b/c/one", "unread") {
+		t.Error("expected the ID to decide, found that the rest of the file is read")
+	}
+	if hashOf("a/b/c/one", "code") == hashOf("a/b/c/two", "code") {
+		t.Error("expected two hashes for two IDs, found one")
+	}
+	if hashOf("fixed", "one") == hashOf("fixed", "two") {
+		t.Error("expected two hashes for two programs with an ID from -buildid, found one")
 	}
 }
