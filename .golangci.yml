@@ -51,7 +51,7 @@ linters:
         report:
           files: ["**/sim/internal/finding/report/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/vmreplay/vmreplay/sim/internal/util/mask]
+          allow: [github.com/vmreplay/vmreplay/sim/internal/util/mask, github.com/vmreplay/vmreplay/sim/internal/util/textfit]
           deny:
             - pkg: github.com/vmreplay/vmreplay
               desc: package report only formats results and must not import the simulator

@@ -4,7 +4,7 @@
 // a file that the user has edited from one that is only outdated. A helper belongs here if another program could use it
 // unchanged.
 //
-//   - abridge shortens lists for messages.
+//   - abridge joins and shortens lists for messages.
 //   - buildid identifies the content of an executable.
 //   - diskcache manages vmreplay's cache folder, and the temporary folder of a command.
 //   - filelock locks files and folders against other processes.
@@ -25,6 +25,7 @@
 //   - shellword quotes a word for a shell.
 //   - singlerun tells caches that no later run will use them.
 //   - testfiles creates files and folders for tests.
+//   - textfit measures, cuts and wraps text for a terminal.
 //   - userfile names and finds files in the user's repository.
 //   - verdict records what a command has planned and found, and decides its exit code.
 //   - wholefile replaces a file whole or not at all.

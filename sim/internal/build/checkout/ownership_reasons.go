@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
@@ -125,8 +126,5 @@ func (o *Ownership) isAlwaysRed(of report.Result) bool {
 
 func firstFew(names []string) string {
 	const shown = 3
-	if len(names) <= shown {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	return abridge.Join(names, ", ", shown)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // Names and values come from the user and from the code under test. They enter a script or a spec only through the
@@ -83,15 +84,13 @@ const commentWidth = 110
 func comment(marker string, texts ...string) string {
 	var b strings.Builder
 	for _, text := range texts {
-		line := marker
-		for word := range strings.FieldsSeq(report.Printable(text)) {
-			if line != marker && len(line)+1+len(word) > commentWidth {
-				b.WriteString(line + "\n")
-				line = marker
-			}
-			line += " " + word
+		lines := textfit.Wrap(report.OneLine(text), commentWidth-len(marker+" "), "", textfit.KeepWords)
+		if lines == nil {
+			b.WriteString(marker + "\n")
 		}
-		b.WriteString(line + "\n")
+		for _, line := range lines {
+			b.WriteString(marker + " " + line + "\n")
+		}
 	}
 	return b.String()
 }

@@ -105,8 +105,5 @@ func enumerate(names []string) string {
 	if len(names) > maxItems+1 {
 		return abridge.Join(names, ", ", maxItems)
 	}
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
+	return abridge.Enumerate(names, "and")
 }

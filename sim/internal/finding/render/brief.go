@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // MaxSummaryLines is the most lines that a brief summary has.
@@ -53,7 +55,7 @@ func (s Section) Shortened(l Layout, n int) string {
 // the place that has the rest. It stays on one line, so that it can be copied.
 func (s *Summary) Brief(l Layout, details string) string {
 	end := detailsSection(details).String()
-	room := MaxSummaryLines - 1 - (columns(strings.TrimSpace(end))-1)/l.columns()
+	room := MaxSummaryLines - 1 - (textfit.Width(strings.TrimSpace(end))-1)/l.columns()
 	next := ""
 	if len(s.Next) > 0 {
 		next = Section{Label: "next", Text: s.Next[0]}.Shortened(l, 3)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 func TestABriefSummaryFitsTheScreen(t *testing.T) {
@@ -25,7 +27,7 @@ func TestABriefSummaryFitsTheScreen(t *testing.T) {
 				t.Errorf("%d findings, %d columns: want at most %d lines that end in the first step, got\n%s", count, width, MaxSummaryLines, text)
 			}
 			for _, line := range lines {
-				if columns(line) > width {
+				if textfit.Width(line) > width {
 					t.Errorf("want at most %d columns, got %q", width, line)
 				}
 			}

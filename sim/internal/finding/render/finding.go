@@ -7,6 +7,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // A Description is one bug, in the words and the order in which people read it. All its texts are plain
@@ -160,15 +163,15 @@ func (f *Description) EffectLines() []string {
 // if there are none.
 func (f *Description) affected(width int) (line string) {
 	for n := range f.Affects {
-		longer := oneLine("also affects " + strings.Join(f.Affects[:n+1], ", "))
+		longer := report.OneLine("also affects " + strings.Join(f.Affects[:n+1], ", "))
 		if more := len(f.Affects) - n - 1; more > 0 {
 			longer += fmt.Sprintf(" and %d more", more)
 		}
-		if n == 0 || columns(longer) <= width {
+		if n == 0 || textfit.Width(longer) <= width {
 			line = longer
 		}
 	}
-	return clip(line, width)
+	return textfit.Clip(line, width)
 }
 
 // notes returns the doubt and the notes.
@@ -247,8 +250,5 @@ func Plural(n int, noun string) string {
 // Listed joins the first few items, and counts the others.
 func Listed(items []string) string {
 	const maxListed = 5
-	if more := len(items) - maxListed; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), more)
-	}
-	return strings.Join(items, ", ")
+	return abridge.Join(items, ", ", maxListed)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // A Markdown summary lists at most maxSummaryItems items, and shows at most maxFullFindings findings in full.
@@ -38,7 +39,7 @@ func (f *Description) Markdown() string {
 	}
 	section := func(label string, items []string, always ...string) {
 		if len(items) > maxItems {
-			items = append(slices.Clone(items[:maxItems]), ellipsis)
+			items = append(slices.Clone(items[:maxItems]), textfit.Ellipsis)
 		}
 		var texts []string
 		for _, item := range slices.Concat(items, always) {
@@ -55,12 +56,12 @@ func (f *Description) Markdown() string {
 	cause, evidence := SplitEvidence(f)
 	section("Cause", cause)
 	if f.Source != nil {
-		b.WriteString(fenced("text", f.sourceLines(maxItemColumns)...) + "\n")
+		b.WriteString(report.CodeBlock("text", f.sourceLines(maxItemColumns)...) + "\n")
 	}
 	section("Evidence", evidence)
 	section("Note", f.notes())
 	if command := f.portableReplay(); command != "" {
-		b.WriteString("**Replay:**\n\n" + fenced("sh", verbatim(command)))
+		b.WriteString("**Replay:**\n\n" + report.CodeBlock("sh", verbatim(command)))
 	}
 	return strings.TrimRight(b.String(), "\n") + "\n"
 }
@@ -74,19 +75,10 @@ func MarkdownSteps(script string) string {
 	if script == "" || len(script) > maxScriptBytes {
 		return ""
 	}
-	return "\n**Steps with kubectl:** save this as `repro.sh`, and run `bash repro.sh`.\n\n" + fenced("bash", strings.TrimSuffix(script, "\n"))
+	return "\n**Steps with kubectl:** save this as `repro.sh`, and run `bash repro.sh`.\n\n" + report.CodeBlock("bash", strings.TrimSuffix(script, "\n"))
 }
 
 func (f *Description) portableReplay() string { return cmp.Or(f.Elsewhere, f.Replay) }
-
-// fenced returns a code block whose fence is longer than any run of backticks in it.
-func fenced(language string, lines ...string) string {
-	text, fence := strings.Join(lines, "\n"), "```"
-	for strings.Contains(text, fence) {
-		fence += "`"
-	}
-	return fence + language + "\n" + text + "\n" + fence + "\n"
-}
 
 // WriteMarkdown writes the summary for a pull request: at most ten lines on what is new, gone and known,
 // then the worst new findings in full, and the first line of each section.
@@ -153,12 +145,12 @@ func (s Section) Markdown() string {
 	}
 	var lines []string
 	for _, line := range s.Details[:min(len(s.Details), maxListingLines)] {
-		lines = append(lines, clip(verbatim(line), maxItemColumns))
+		lines = append(lines, textfit.Clip(verbatim(line), maxItemColumns))
 	}
 	if len(s.Details) > maxListingLines {
-		lines = append(lines, ellipsis)
+		lines = append(lines, textfit.Ellipsis)
 	}
-	return text + "\n" + fenced(s.Listing, lines...) + "\n"
+	return text + "\n" + report.CodeBlock(s.Listing, lines...) + "\n"
 }
 
 // item returns the finding as an item of a list. state is Markdown.
@@ -182,7 +174,7 @@ func markdownf(format string, texts ...string) string {
 	var args []any
 	for _, text := range texts {
 		// A backslash does not escape a backtick inside a code span.
-		args = append(args, report.MarkdownText(strings.ReplaceAll(clip(oneLine(text), maxItemColumns), "`", "'")))
+		args = append(args, report.MarkdownText(strings.ReplaceAll(textfit.Clip(report.OneLine(text), maxItemColumns), "`", "'")))
 	}
 	return fmt.Sprintf(format, args...)
 }

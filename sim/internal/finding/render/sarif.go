@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -64,7 +65,7 @@ func (f *Description) rule() any {
 	help := "Replay the finding, fix the controller, and replay it again. To accept it, add " + f.ID + " to the baseline with --update-baseline."
 	return map[string]any{
 		"id": f.ID, "name": f.Check,
-		"shortDescription": sarifText(oneLine(TitleOf(f))), "fullDescription": sarifText(oneLine(TitleWithTrigger(f))), "help": sarifText(help),
+		"shortDescription": sarifText(report.OneLine(TitleOf(f))), "fullDescription": sarifText(report.OneLine(TitleWithTrigger(f))), "help": sarifText(help),
 	}
 }
 

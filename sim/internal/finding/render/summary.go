@@ -240,9 +240,9 @@ func (s *Summary) Render(l Layout) string {
 			text += "  " + line + "\n"
 		}
 		if !f.Fails() && !f.Known {
-			text += indented("needs " + oneLine(f.Doubt))
+			text += indented("needs " + report.OneLine(f.Doubt))
 			if f.Remedy != "" {
-				text += indented("to settle it, " + oneLine(f.Remedy))
+				text += indented("to settle it, " + report.OneLine(f.Remedy))
 			}
 		}
 		if l.Verbose { // these ways may have been found after the finding was printed

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // Without --verbose, a finding has at most MaxLines lines of MaxColumns columns. Only the replay command
@@ -89,7 +90,7 @@ func RenderWorse(f *Description, l Layout) string {
 
 // renderNews is like Render, but begins with a sentence instead of a heading, so that it does not read as a further finding.
 func (f *Description) renderNews(news string, l Layout) string {
-	sentence := oneLine(fmt.Sprintf("finding %d (%s) %s: %s", f.Number, f.ID, news, f.Title))
+	sentence := report.OneLine(fmt.Sprintf("finding %d (%s) %s: %s", f.Number, f.ID, news, f.Title))
 	head := limit(wrap(sentence, l.columns(), "   "), maxTitleLines+1, l.columns())
 	if l.folds(f) {
 		return strings.Join(head, "\n") + "\n"
@@ -145,26 +146,26 @@ func (f *Description) details() []string {
 
 // tail returns the rank and the ID.
 func (f *Description) tail() string {
-	return strings.TrimSpace(f.standing() + "   " + clip(oneLine(f.ID), minColumns/2))
+	return strings.TrimSpace(f.standing() + "   " + textfit.Clip(report.OneLine(f.ID), minColumns/2))
 }
 
 // line is like head, but cuts the title so that one line holds everything.
 func (f *Description) line(width int) string {
-	room := max(width-columns(f.tail())-2, 1)
-	title := clip(oneLine(f.heading()), room)
-	return title + strings.Repeat(" ", max(room-columns(title), 0)+2) + f.tail()
+	room := max(width-textfit.Width(f.tail())-2, 1)
+	title := textfit.Clip(report.OneLine(f.heading()), room)
+	return title + strings.Repeat(" ", max(room-textfit.Width(title), 0)+2) + f.tail()
 }
 
 // head returns the title, with the rank and the ID at the right margin.
 func (f *Description) head(width int) []string {
 	tail := f.tail()
-	room := width - columns(tail) - 2
+	room := width - textfit.Width(tail) - 2
 	if room < minTitleColumns {
-		return append(limit(wrap(f.heading(), width, "   "), maxTitleLines, width), clip("   "+tail, width))
+		return append(limit(wrap(f.heading(), width, "   "), maxTitleLines, width), textfit.Clip("   "+tail, width))
 	}
-	lines := limit(wrap(cmp.Or(oneLine(f.heading()), f.Check, "Finding"), room, "   "), maxTitleLines, room)
+	lines := limit(wrap(cmp.Or(report.OneLine(f.heading()), f.Check, "Finding"), room, "   "), maxTitleLines, room)
 	if tail != "" {
-		lines[0] += strings.Repeat(" ", room-columns(lines[0])+2) + tail
+		lines[0] += strings.Repeat(" ", room-textfit.Width(lines[0])+2) + tail
 	}
 	return lines
 }
@@ -190,20 +191,20 @@ func (e *Excerpt) lines(width int) []string {
 		return nil
 	}
 	position := verbatim(e.Position())
-	if named := position + " in " + verbatim(e.Function); e.Function != "" && columns(named) <= width {
+	if named := position + " in " + verbatim(e.Function); e.Function != "" && textfit.Width(named) <= width {
 		position = named
 	}
-	lines := []string{clipStart(position, width)}
+	lines := []string{textfit.ClipStart(position, width)}
 	listing := e.listing()
 	for i := max(len(listing)-2, 0); i < len(listing); i++ {
 		line := listing[i]
-		if start, rest := split(line, width); rest != "" && i == len(listing)-1 { // the end of the marked line may be what matters
+		if start, rest := textfit.Split(line, width); rest != "" && i == len(listing)-1 { // the end of the marked line may be what matters
 			if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
 				start, rest = line[:space], line[space+1:]
 			}
 			lines, line = append(lines, start), strings.Repeat(" ", len(strconv.Itoa(e.Line))+2)+" |     "+rest
 		}
-		lines = append(lines, clip(line, width))
+		lines = append(lines, textfit.Clip(line, width))
 	}
 	return lines
 }
@@ -236,7 +237,7 @@ func limit(lines []string, n, width int) []string {
 	if len(lines) <= n {
 		return lines
 	}
-	lines[n-1] = clip(lines[n-1]+" "+ellipsis, width)
+	lines[n-1] = textfit.Clip(lines[n-1]+" "+textfit.Ellipsis, width)
 	return lines[:n]
 }
 

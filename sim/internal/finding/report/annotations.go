@@ -26,18 +26,18 @@ func Annotations(w io.Writer, rs []Result) error {
 		file, line, column := placeOf(r)
 		replay := ""
 		if r.Replay != "" {
-			replay = "\n" + oneLine(r.Replay)
+			replay = "\n" + OneLine(r.Replay)
 		}
 		text := truncate(Printable(strings.Join(lines, "\n")), maxAnnotation-len(replay)) + replay
 		title := r.title() + ": " + outcome(r)
 		place := ""
 		if file != "" { // the command as a whole has no file
-			place = fmt.Sprintf("file=%s,line=%d,col=%d,", githubProperty(oneLine(file)), line, column)
+			place = fmt.Sprintf("file=%s,line=%d,col=%d,", githubProperty(OneLine(file)), line, column)
 		}
 		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", level, place, githubProperty(title), githubText(text))
 	}
 	for _, one := range warningsOfExpected(rs) {
-		fmt.Fprintf(&b, "::warning file=%s,line=%d,col=%d::%s\n", githubProperty(oneLine(one.File)), one.Line, one.Column, githubText(truncate(Printable(one.Message), maxAnnotation)))
+		fmt.Fprintf(&b, "::warning file=%s,line=%d,col=%d::%s\n", githubProperty(OneLine(one.File)), one.Line, one.Column, githubText(truncate(Printable(one.Message), maxAnnotation)))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -45,7 +45,7 @@ func Annotations(w io.Writer, rs []Result) error {
 
 // Notice returns the GitHub workflow command that annotates the lines first to last of a file.
 func Notice(file string, first, last int, title, text string) string {
-	return fmt.Sprintf("::notice file=%s,line=%d,endLine=%d,title=%s::%s\n", githubProperty(oneLine(file)), first, last, githubProperty(title), githubText(Printable(text)))
+	return fmt.Sprintf("::notice file=%s,line=%d,endLine=%d,title=%s::%s\n", githubProperty(OneLine(file)), first, last, githubProperty(title), githubText(Printable(text)))
 }
 
 // placeOf returns the location to annotate: the controller's code if known, else the failed check,

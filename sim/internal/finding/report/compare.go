@@ -84,8 +84,8 @@ func pairGrid(pairs []Pair) *grid {
 				failed = append(failed, c.Name)
 			}
 		}
-		g.add(cell{text: oneLine(pair.Real.Scenario)}, cell{text: oneLine(pair.Real.Variant)}, verdictCell(pair.Model), verdict,
-			cell{text: oneLine(strings.Join(pair.Trees, ", "))}, cell{text: oneLine(strings.Join(failed, ", "))})
+		g.add(cell{text: OneLine(pair.Real.Scenario)}, cell{text: OneLine(pair.Real.Variant)}, verdictCell(pair.Model), verdict,
+			cell{text: OneLine(strings.Join(pair.Trees, ", "))}, cell{text: OneLine(strings.Join(failed, ", "))})
 	}
 	return g
 }
@@ -95,7 +95,7 @@ func pairGrid(pairs []Pair) *grid {
 const maxCheckLines = 4
 
 func (p *printer) side(name string, r, other Result) {
-	p.line("  " + name + ": " + oneLine(r.Replay)) // the replay command is not wrapped, so that it can be copied
+	p.line("  " + name + ": " + OneLine(r.Replay)) // the replay command is not wrapped, so that it can be copied
 	for _, text := range onlyIn(r, other) {
 		lines := strings.Split(text, "\n")
 		p.block(4, strings.Join(lines[:min(len(lines), maxCheckLines)], "\n"))

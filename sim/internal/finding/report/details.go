@@ -36,7 +36,7 @@ func (p *printer) details(r Result) {
 	for _, text := range scheduleText(r) {
 		p.block(2, text)
 	}
-	if replay := oneLine(r.Replay); replay != "" {
+	if replay := OneLine(r.Replay); replay != "" {
 		p.line("  " + replay)
 	}
 }
@@ -44,18 +44,18 @@ func (p *printer) details(r Result) {
 // outcome returns a text such as "fail, expected pass". For a run without a verdict it starts with
 // the status.
 func outcome(r Result) string {
-	got := oneLine(r.Verdict)
+	got := OneLine(r.Verdict)
 	switch {
 	case r.Status == Nondeterministic || r.Status == Hung:
-		return r.Status + ", expected " + oneLine(r.Expected)
+		return r.Status + ", expected " + OneLine(r.Expected)
 	case r.IsUntested:
-		return untested + ", expected " + oneLine(r.Expected)
+		return untested + ", expected " + OneLine(r.Expected)
 	case r.Status != "":
-		got += " (" + oneLine(r.Status) + ")"
+		got += " (" + OneLine(r.Status) + ")"
 	}
 	switch {
 	case r.Verdict != r.Expected:
-		return got + ", expected " + oneLine(r.Expected)
+		return got + ", expected " + OneLine(r.Expected)
 	case r.Unexpected != "":
 		return got + ", but not as expected"
 	}
@@ -95,9 +95,9 @@ func scheduleText(r Result) []string {
 // first line of the message.
 func (c Check) text() string {
 	first, rest, _ := strings.Cut(c.Message, "\n")
-	text := fmt.Sprintf("%s: %s (at %s)", oneLine(c.Name), first, c.At)
+	text := fmt.Sprintf("%s: %s (at %s)", OneLine(c.Name), first, c.At)
 	if c.File != "" {
-		text = fmt.Sprintf("%s:%d:%d: %s", oneLine(c.File), c.Line, c.Column, text)
+		text = fmt.Sprintf("%s:%d:%d: %s", OneLine(c.File), c.Line, c.Column, text)
 	}
 	if rest != "" {
 		text += "\n" + rest

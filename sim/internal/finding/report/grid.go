@@ -2,7 +2,8 @@ package report
 
 import (
 	"strings"
-	"unicode/utf8"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // gap is the number of spaces between two columns.
@@ -49,7 +50,7 @@ func (g *grid) widths() []int {
 			if i == len(all) {
 				all = append(all, 0)
 			}
-			all[i] = max(all[i], utf8.RuneCountInString(c.text))
+			all[i] = max(all[i], textfit.Width(c.text))
 		}
 	}
 	return all
@@ -67,7 +68,7 @@ func (g *grid) fit(width, least int, columns ...int) {
 		narrow := max(widths[column]-over, least)
 		over -= widths[column] - narrow
 		for _, row := range g.rows {
-			row[column].text = shorten(row[column].text, narrow)
+			row[column].text = textfit.ClipMiddle(row[column].text, narrow)
 		}
 	}
 }
@@ -98,7 +99,7 @@ func (g *grid) lines(colour bool) []string {
 		var b strings.Builder
 		pending := 0 // padding that is written only if more text follows on the line
 		for i, c := range row {
-			before, after := 0, widths[i]-utf8.RuneCountInString(c.text)
+			before, after := 0, widths[i]-textfit.Width(c.text)
 			if i < len(g.right) && g.right[i] {
 				before, after = after, 0
 			}

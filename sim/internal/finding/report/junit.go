@@ -67,7 +67,7 @@ func JUnit(w io.Writer, rs []Result) error {
 		if !known {
 			i = len(all.Suites)
 			index[r.Controller] = i
-			all.Suites = append(all.Suites, junitSuite{Name: oneLine(r.Controller)})
+			all.Suites = append(all.Suites, junitSuite{Name: OneLine(r.Controller)})
 		}
 		all.Suites[i].add(newJUnitCase(r))
 	}
@@ -92,9 +92,9 @@ func (s *junitSuite) add(c junitCase) {
 
 func newJUnitCase(r Result) junitCase {
 	c := junitCase{
-		ClassName: oneLine(r.Controller) + "." + oneLine(r.Scenario),
-		Name:      oneLine(r.Variant),
-		File:      oneLine(r.Path),
+		ClassName: OneLine(r.Controller) + "." + OneLine(r.Scenario),
+		Name:      OneLine(r.Variant),
+		File:      OneLine(r.Path),
 		Out:       Printable(strings.Join(r.Baseline, "\n")),
 		Properties: []junitProperty{
 			{"hash", fmt.Sprintf("%016x", r.Hash)},
@@ -103,15 +103,15 @@ func newJUnitCase(r Result) junitCase {
 		},
 	}
 	if r.IsTest {
-		c.ClassName = oneLine(r.Controller)
-		c.Name = oneLine(r.Scenario)
+		c.ClassName = OneLine(r.Controller)
+		c.Name = OneLine(r.Scenario)
 	}
 	if r.AsExpected() {
 		if len(r.Doubt) > 0 {
-			c.Skipped = &junitFault{Message: oneLine(strings.Join(r.Doubt, "; ")), Type: "doubtful", Body: junitBody(r)}
+			c.Skipped = &junitFault{Message: OneLine(strings.Join(r.Doubt, "; ")), Type: "doubtful", Body: junitBody(r)}
 		}
 		if r.Advice != "" {
-			c.Skipped = &junitFault{Message: oneLine(r.Advice), Type: "advice", Body: junitBody(r)}
+			c.Skipped = &junitFault{Message: OneLine(r.Advice), Type: "advice", Body: junitBody(r)}
 		}
 		return c
 	}
@@ -135,7 +135,7 @@ func junitBody(r Result) string {
 	text := Printable(strings.Join(append([]string{outcome(r)}, append(explanations(r), scheduleText(r)...)...), "\n"))
 	text = truncate(text, maxBody)
 	if r.Replay != "" {
-		text += "\n" + oneLine(r.Replay)
+		text += "\n" + OneLine(r.Replay)
 	}
 	return "\n" + text + "\n"
 }

@@ -100,11 +100,11 @@ func markdownRun(r Result, details string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\n### %s: %s\n\n", MarkdownText(r.title()), MarkdownText(outcome(r)))
 	if details != "" {
-		fence(&b, details)
+		b.WriteString(CodeBlock("text", strings.TrimRight(details, "\n")))
 	}
 	if r.Replay != "" {
 		b.WriteString("\nTo replay it:\n\n")
-		fence(&b, oneLine(r.Replay))
+		b.WriteString(CodeBlock("text", OneLine(r.Replay)))
 	}
 	return b.String()
 }
@@ -120,14 +120,15 @@ func markdownRemarks(b *strings.Builder, title string, rs []Result, remarksOf fu
 	}
 }
 
-// fence writes text as a code block. The fence is longer than any run of backticks in the text, so
-// the text cannot end the block.
-func fence(b *strings.Builder, text string) {
-	marks := "```"
-	for strings.Contains(text, marks) {
-		marks += "`"
+// CodeBlock returns lines as a code block of Markdown. The fence is longer than any run of backticks in the lines, so they
+// cannot end the block.
+func CodeBlock(language string, lines ...string) string {
+	text := strings.Join(lines, "\n")
+	fence := "```"
+	for strings.Contains(text, fence) {
+		fence += "`"
 	}
-	fmt.Fprintf(b, "%s text\n%s\n%s\n", marks, strings.TrimRight(text, "\n"), marks)
+	return fence + language + "\n" + text + "\n" + fence + "\n"
 }
 
 func (m *Block) markdown(b *strings.Builder) {
@@ -157,4 +158,4 @@ func (row *Row) markdownCell(variant string) string {
 }
 
 // MarkdownText returns s on one line, with Markdown and HTML syntax escaped.
-func MarkdownText(s string) string { return mask.InMarkdown(oneLine(s)) }
+func MarkdownText(s string) string { return mask.InMarkdown(OneLine(s)) }

@@ -5,7 +5,8 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"unicode/utf8"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // A Block is the part of the result matrix (scenarios by variants) for one controller. Its columns
@@ -93,7 +94,7 @@ func (row *Row) add(i int, r Result) {
 	if !c.Ran || unexpected && !c.Unexpected || red && !c.Red && !c.Unexpected {
 		c.Run = i
 	}
-	c.Ran, c.Red, c.Unexpected, c.value = true, c.Red || red, c.Unexpected || unexpected, oneLine(r.Value)
+	c.Ran, c.Red, c.Unexpected, c.value = true, c.Red || red, c.Unexpected || unexpected, OneLine(r.Value)
 	if r.IsUntested && c.value == "" {
 		c.value = untested
 	}
@@ -139,15 +140,15 @@ func inUnexpectedRows(rs []Result) []Result {
 
 // chunks splits the variants into groups that fit into width next to the scenario names.
 func (b *Block) chunks(width int) [][]string {
-	names := utf8.RuneCountInString(oneLine(b.Controller))
+	names := textfit.Width(OneLine(b.Controller))
 	for _, row := range b.Rows {
-		names = max(names, utf8.RuneCountInString(oneLine(row.Scenario)))
+		names = max(names, textfit.Width(OneLine(row.Scenario)))
 	}
 	names = min(names, max(width/2, minColumnWidth))
 	var all [][]string
 	used := 0
 	for _, v := range b.Variants {
-		wide := max(utf8.RuneCountInString(oneLine(v)), len("green!")) + gap
+		wide := max(textfit.Width(OneLine(v)), len("green!")) + gap
 		if len(all) == 0 || width > 0 && used+wide > width {
 			all = append(all, nil)
 			used = names
@@ -160,13 +161,13 @@ func (b *Block) chunks(width int) [][]string {
 
 func (b *Block) grid(variants []string) *grid {
 	g := &grid{}
-	top := headings(oneLine(b.Controller))
+	top := headings(OneLine(b.Controller))
 	for _, v := range variants {
-		top = append(top, cell{oneLine(v), heading})
+		top = append(top, cell{OneLine(v), heading})
 	}
 	g.add(top...)
 	for _, row := range b.Rows {
-		line := []cell{{text: oneLine(row.Scenario)}}
+		line := []cell{{text: OneLine(row.Scenario)}}
 		for _, v := range variants {
 			line = append(line, row.cell(v))
 		}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // Printable replaces terminal control characters, characters that change the text direction, and
@@ -28,8 +30,8 @@ func Printable(s string) string {
 	return b.String()
 }
 
-// oneLine makes s printable and joins its lines, for use in a cell or an attribute.
-func oneLine(s string) string {
+// OneLine makes s printable and joins its lines, for use in a cell or an attribute.
+func OneLine(s string) string {
 	return strings.Join(strings.Fields(Printable(s)), " ")
 }
 
@@ -41,21 +43,6 @@ func truncate(s string, limit int) string {
 		return s
 	}
 	return strings.ToValidUTF8(s[:max(limit-len(marker), 0)], "") + marker
-}
-
-// shorten removes the middle of a text that is wider than width. It keeps both ends, because that
-// is where names usually differ.
-func shorten(s string, width int) string {
-	runes := []rune(s)
-	if len(runes) <= width {
-		return s
-	}
-	if width < 3 {
-		return string(runes[:max(width, 0)])
-	}
-	tail := (width - 1) / 2
-	head := width - 1 - tail
-	return string(runes[:head]) + "…" + string(runes[len(runes)-tail:])
 }
 
 // Wrap makes a text printable and breaks it at spaces into lines of at most width columns; 0 means
@@ -89,22 +76,8 @@ func Fit(text string, width int) string {
 
 // wrapLine wraps one line. Continuation lines get hanging as extra indentation.
 func wrapLine(line string, width int, hanging string) []string {
-	if width <= 0 || utf8.RuneCountInString(line) <= width {
+	if width <= 0 || textfit.Width(line) <= width {
 		return []string{line}
 	}
-	indent := line[:len(line)-len(strings.TrimLeft(line, " "))]
-	var all []string
-	current := indent
-	for _, word := range strings.Fields(line) {
-		switch {
-		case current == indent:
-			current += word
-		case utf8.RuneCountInString(current)+1+utf8.RuneCountInString(word) <= width:
-			current += " " + word
-		default:
-			all = append(all, current)
-			current = indent + hanging + word
-		}
-	}
-	return append(all, current)
+	return textfit.Wrap(line, width, hanging, textfit.KeepWords)
 }

@@ -107,9 +107,9 @@ type Answer struct {
 // title names the run.
 func (r Result) title() string {
 	if r.IsTest {
-		return oneLine(r.Controller) + " " + oneLine(r.Scenario)
+		return OneLine(r.Controller) + " " + OneLine(r.Scenario)
 	}
-	return oneLine(r.Scenario) + ", variant " + oneLine(r.Variant)
+	return OneLine(r.Scenario) + ", variant " + OneLine(r.Variant)
 }
 
 // AsExpected reports whether the run has the verdict that its scenario expects.

@@ -57,10 +57,9 @@ func TestMarkdownText(t *testing.T) {
 
 // Text cannot end the code block that contains it.
 func TestFence(t *testing.T) {
-	var b strings.Builder
-	fence(&b, "a\n```\nb\n````")
-	want := "````` text\na\n```\nb\n````\n`````\n"
-	if diff := cmp.Diff(want, b.String()); diff != "" {
+	got := CodeBlock("text", "a\n```\nb\n````")
+	want := "`````text\na\n```\nb\n````\n`````\n"
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

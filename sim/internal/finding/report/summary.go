@@ -42,15 +42,15 @@ func Summary(w io.Writer, rs []Result, o TableOptions) error {
 func (p *printer) variants(b *Block) {
 	many := len(b.Rows) > maxMatrixRows
 	if many {
-		p.line(fmt.Sprintf("%s, %d scenarios", oneLine(b.Controller), len(b.Rows)))
+		p.line(fmt.Sprintf("%s, %d scenarios", OneLine(b.Controller), len(b.Rows)))
 	}
 	g := &grid{}
 	for _, v := range b.Variants {
-		row := []cell{{text: "  " + oneLine(v)}}
+		row := []cell{{text: "  " + OneLine(v)}}
 		if many {
 			row = append(row, b.passes(v)...)
 		}
-		g.add(append(row, cell{text: oneLine(b.about[v])})...)
+		g.add(append(row, cell{text: OneLine(b.about[v])})...)
 	}
 	if many || slices.ContainsFunc(b.Variants, func(v string) bool { return b.about[v] != "" }) {
 		p.prose(g)
@@ -85,7 +85,7 @@ func (p *printer) expectedFailures(rs []Result) {
 	for _, r := range rs {
 		if !r.Green() && r.AsExpected() && keyOf(r) != keyOf(example) {
 			example = r
-			g.add(cell{text: "  " + oneLine(r.Scenario)}, cell{text: Title(r.Description)})
+			g.add(cell{text: "  " + OneLine(r.Scenario)}, cell{text: Title(r.Description)})
 		}
 	}
 	if len(g.rows) > 0 {
@@ -99,7 +99,7 @@ func (p *printer) expectedFailures(rs []Result) {
 
 // Title returns the first sentence of a description.
 func Title(description string) string {
-	text := oneLine(description)
+	text := OneLine(description)
 	if first, _, more := strings.Cut(text, ". "); more {
 		return first + "."
 	}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // TableOptions control the appearance of a table or matrix.
@@ -54,8 +56,8 @@ func resultGrid(rs []Result) *grid {
 	}
 	for _, r := range rs {
 		g.add(
-			cell{text: oneLine(r.Scenario)},
-			cell{text: oneLine(r.Variant)},
+			cell{text: OneLine(r.Scenario)},
+			cell{text: OneLine(r.Variant)},
 			verdictCell(r),
 			outcomeCell(r),
 			cell{text: virtual(r.VirtualSeconds)},
@@ -73,7 +75,7 @@ func List(w io.Writer, rows [][]string, o TableOptions) error {
 	for i, row := range rows {
 		line := headings(row...)
 		for j := range line {
-			if line[j].text = oneLine(line[j].text); i > 0 {
+			if line[j].text = OneLine(line[j].text); i > 0 {
 				line[j].style = plain
 			}
 		}
@@ -100,7 +102,7 @@ func verdictCell(r Result) cell {
 	case r.Verdict == Pass:
 		return cell{r.Verdict, good}
 	}
-	return cell{oneLine(r.Verdict), bad}
+	return cell{OneLine(r.Verdict), bad}
 }
 
 func outcomeCell(r Result) cell {
@@ -142,9 +144,7 @@ func (p *printer) prose(g *grid) {
 		room := max(widths[len(widths)-1]-over, minColumnWidth)
 		for _, row := range g.rows {
 			last := &row[len(row)-1]
-			if text := []rune(last.text); len(text) > room {
-				last.text = string(text[:room-1]) + "…"
-			}
+			last.text = textfit.Clip(last.text, room)
 		}
 	}
 	for _, line := range g.lines(p.options.Colour) {

@@ -19,7 +19,7 @@ type Warning struct {
 // warningLines formats warnings as "file:line:column: warning: message".
 func warningLines(all []Warning) (lines []string) {
 	for _, w := range all {
-		lines = append(lines, fmt.Sprintf("%s:%d:%d: warning: %s", oneLine(w.File), w.Line, w.Column, w.Message))
+		lines = append(lines, fmt.Sprintf("%s:%d:%d: warning: %s", OneLine(w.File), w.Line, w.Column, w.Message))
 	}
 	return lines
 }

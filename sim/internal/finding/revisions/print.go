@@ -72,7 +72,7 @@ func yamlOf(w *WrittenRevision) (string, error) {
 
 // comment returns one line of a YAML comment.
 func comment(indent int, text string) string {
-	return "# " + strings.Repeat("  ", indent) + strings.Join(strings.Fields(report.Printable(text)), " ") + "\n"
+	return "# " + strings.Repeat("  ", indent) + report.OneLine(text) + "\n"
 }
 
 func (w *WrittenRevision) origin() string {

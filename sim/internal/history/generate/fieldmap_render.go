@@ -46,7 +46,7 @@ func (f *FieldRow) Row() []string {
 	}
 	row := []string{f.Path, cmp.Or(strings.ReplaceAll(string(f.Edit), "-", " "), "-"), yesOrNo(f.RestartsPods), yesOrNo(f.Undone), where}
 	for i, cell := range row {
-		row[i] = strings.Join(strings.Fields(report.Printable(cell)), " ")
+		row[i] = report.OneLine(cell)
 	}
 	return row
 }

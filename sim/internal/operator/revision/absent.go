@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
 // refetch downloads the objects that a partial or damaged clone lacks. vmreplay itself fetches nothing: see Command.
@@ -56,8 +58,5 @@ func (r *Repository) outsideSparseCheckout(ctx context.Context) (map[string]bool
 
 // someOf names the first of at least one file, and counts the others.
 func someOf(files []string) string {
-	if len(files) == 1 {
-		return files[0]
-	}
-	return fmt.Sprintf("%s and %d more", files[0], len(files)-1)
+	return abridge.Join(files, ", ", 1)
 }

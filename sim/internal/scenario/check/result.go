@@ -63,7 +63,8 @@ func joinLines(lines ...string) string {
 }
 
 // wrap breaks a line at spaces into lines of at most maxColumns. Continuation lines are indented by
-// four more columns.
+// four more columns. The IDs of findings digest the first line of some messages, so the rule must not change, and
+// textfit.Wrap cannot replace it.
 func wrap(line string) []string {
 	letters := []rune(line)
 	body := strings.TrimLeft(line, " ")

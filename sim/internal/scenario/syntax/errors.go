@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
@@ -140,10 +141,4 @@ func NearestWord(got string, valid []string) string {
 }
 
 // Either joins words as "a, b or c".
-func Either(words []string) string {
-	if len(words) < 2 {
-		return strings.Join(words, "")
-	}
-	last := len(words) - 1
-	return strings.Join(words[:last], ", ") + " or " + words[last]
-}
+func Either(words []string) string { return abridge.Enumerate(words, "or") }

@@ -1,4 +1,4 @@
-// Package abridge shortens lists for messages.
+// Package abridge joins and shortens lists for messages.
 package abridge
 
 import (
@@ -21,4 +21,13 @@ func Join(items []string, separator string, kept int) string {
 		return strings.Join(items, separator)
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(items[:kept], separator), len(items)-kept)
+}
+
+// Enumerate joins all items, with a conjunction before the last: "a, b and c".
+func Enumerate(items []string, conjunction string) string {
+	if len(items) < 2 {
+		return strings.Join(items, "")
+	}
+	last := len(items) - 1
+	return strings.Join(items[:last], ", ") + " " + conjunction + " " + items[last]
 }

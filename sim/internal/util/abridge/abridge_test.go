@@ -23,3 +23,11 @@ func TestOnlyALongerListIsShortened(t *testing.T) {
 		}
 	}
 }
+
+func TestEnumerate(t *testing.T) {
+	for n, want := range []string{"", "a", "a or b", "a, b or c"} {
+		if got := Enumerate([]string{"a", "b", "c"}[:n], "or"); got != want {
+			t.Errorf("expected %q, found %q", want, got)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
 const (
@@ -83,13 +84,13 @@ func newSide(state string, lines, other []string) (s side) {
 	from := max(min(same-valueContext, len(lines)-maxValueLines), 0)
 	to := min(from+maxValueLines, len(lines))
 	if from > 0 {
-		s.Lines = append(s.Lines, valueLine{Text: "… " + count(from, "equal line")})
+		s.Lines = append(s.Lines, valueLine{Text: "… " + render.Plural(from, "equal line")})
 	}
 	for _, line := range lines[from:to] {
 		s.Lines = append(s.Lines, valueLine{cut(line), !slices.Contains(other, line)})
 	}
 	if more := len(lines) - to; more > 0 {
-		s.Lines = append(s.Lines, valueLine{Text: "… " + count(more, "more line")})
+		s.Lines = append(s.Lines, valueLine{Text: "… " + render.Plural(more, "more line")})
 	}
 	return s
 }
@@ -111,12 +112,4 @@ func cut(line string) string {
 		return line
 	}
 	return strings.ToValidUTF8(line[:maxLineLength], "") + "…"
-}
-
-// count returns a number with its noun: "1 line", "2 lines".
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
@@ -142,7 +143,7 @@ var style = sync.OnceValue(func() template.CSS {
 var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
 	// a name cannot be disguised.
-	funcs := template.FuncMap{"visible": report.Printable, "count": count, "split": strings.Split}
+	funcs := template.FuncMap{"visible": report.Printable, "count": render.Plural, "split": strings.Split}
 	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html"), asset("tests.html"), asset("featured.html")))))
 })
 

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
 // Options select what Print writes.
@@ -194,7 +195,7 @@ func columns(s *engine.Step) [5]string {
 	}
 	all := [5]string{Time(s.At), pt.Process, action, object, result}
 	for i, text := range all {
-		all[i] = strings.Join(strings.Fields(report.Printable(text)), " ")
+		all[i] = report.OneLine(text)
 	}
 	return all
 }
@@ -296,9 +297,5 @@ func clipBoth(before, after string) (old, now string) {
 }
 
 func clip(s string) string {
-	s = strings.Join(strings.Fields(s), " ")
-	if r := []rune(s); len(r) > maxValueLength {
-		return string(r[:maxValueLength-1]) + "…"
-	}
-	return s
+	return textfit.Clip(strings.Join(strings.Fields(s), " "), maxValueLength)
 }

@@ -3,7 +3,6 @@ package overview
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -62,16 +61,11 @@ func packagesOf(tests []ExaminedFailure) string {
 	return enumerate(packages)
 }
 
-// enumerate takes at least one item.
 func enumerate(items []string) string {
-	last := len(items) - 1
-	switch {
-	case len(items) > maxListed:
+	if len(items) > maxListed {
 		return abridge.Join(items, ", ", maxListed)
-	case last > 0:
-		return strings.Join(items[:last], ", ") + " and " + items[last]
 	}
-	return items[0]
+	return abridge.Enumerate(items, "and")
 }
 
 func filter(all []ExaminedFailure, keeps func(ExaminedFailure) bool) []ExaminedFailure {

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
 //go:embed new_starter.yaml.txt
@@ -83,9 +84,5 @@ func (d *draft) catalog() (scenario.Catalog, error) {
 }
 
 func listing(names []string) string {
-	text := render.OnOneLine(strings.Join(names[:min(len(names), maxListed)], ", "))
-	if len(names) > maxListed {
-		text += fmt.Sprintf(" and %d more", len(names)-maxListed)
-	}
-	return text
+	return render.OnOneLine(abridge.Join(names, ", ", maxListed))
 }
