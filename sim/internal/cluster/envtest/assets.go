@@ -30,13 +30,9 @@ type Assets string
 // Write creates the fake binaries. Each one runs command, followed by its own name, "--" and
 // its arguments.
 func (a Assets) Write(command []string) error {
-	var words []string
-	for _, word := range command {
-		words = append(words, shellword.Quote(word))
-	}
 	for _, name := range []string{APIServer, Etcd} {
 		// envtest searches the output of --help for optional flags. The fakes offer none.
-		script := fmt.Sprintf("#!/bin/sh\n[ \"$1\" = --help ] && exit 0\nexec %s %s -- \"$@\"\n", strings.Join(words, " "), name)
+		script := fmt.Sprintf("#!/bin/sh\n[ \"$1\" = --help ] && exit 0\nexec %s %s -- \"$@\"\n", shellword.Join(command), name)
 		if err := os.WriteFile(a.path(name), []byte(script), 0o700); err != nil {
 			return err
 		}

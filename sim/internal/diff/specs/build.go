@@ -177,10 +177,7 @@ func (b *builder) command(args ...string) string {
 	if dir := userfile.Relative(b.module.Dir); dir != "." {
 		words = append([]string{"-C", dir}, words...)
 	}
-	for i := range words {
-		words[i] = shellword.Quote(words[i])
-	}
-	return "vmreplay test " + strings.Join(words, " ")
+	return "vmreplay test " + shellword.Join(words)
 }
 
 // showProgress names the package in the progress line, which each build overwrites.

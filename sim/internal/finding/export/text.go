@@ -21,12 +21,10 @@ func isPrintable(text string) bool {
 	return report.Printable(text) == text && !strings.Contains(text, "\t")
 }
 
-// shellWord quotes a text for bash, on one line.
+// shellWord quotes a text for bash, on one line. Unlike syntax.Quote of mvdan.cc/sh, it escapes bytes and not characters, so the
+// script means the same in every locale.
 func shellWord(text string) string {
 	if isPrintable(text) && !strings.Contains(text, "\n") {
-		if text == "" {
-			return "''"
-		}
 		return shellword.Quote(text)
 	}
 	var b strings.Builder

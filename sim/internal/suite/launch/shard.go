@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // This file reduces a go test command to the packages of one shard.
@@ -68,7 +69,7 @@ func (p *process) describe(g goargs.GoTestArgs, importPaths []string) string {
 	for i, word := range words {
 		words[i] = session.WithoutFolder(word, p.session.WorkDir)
 	}
-	flags := quoteAll(words)
+	flags := shellword.Join(words)
 	if len(importPaths) == 1 {
 		return flags + " for " + importPaths[0]
 	}

@@ -28,14 +28,6 @@ case $1 in test | vet | run | tool | -C*) export %s; exec %s %s "$@" ;; esac
 exec %s "$@"
 `
 
-func quoteAll(words []string) string {
-	var quoted []string
-	for _, word := range words {
-		quoted = append(quoted, shellword.Quote(word))
-	}
-	return strings.Join(quoted, " ")
-}
-
 // wrap runs the user's command with the script first on its PATH.
 func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 	realGo, err := exec.LookPath("go")
@@ -47,7 +39,7 @@ func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 		return 0, err
 	}
 	dir := p.session.Path(session.ShimFolder)
-	script := fmt.Sprintf(shimScript, quoteAll(p.session.OwnVariables(self)), shellword.Quote(self), GoCommand, shellword.Quote(realGo))
+	script := fmt.Sprintf(shimScript, shellword.Join(p.session.OwnVariables(self)), shellword.Quote(self), GoCommand, shellword.Quote(realGo))
 	// go run puts the real go command first on the PATH of its program, which may be ginkgo.
 	restore := fmt.Sprintf("#!/bin/sh\nPATH=%s:$PATH\nexec \"$@\"\n", shellword.Quote(dir))
 	if err := cmp.Or(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "go"), []byte(script), 0o700), os.WriteFile(p.withShim(), []byte(restore), 0o700)); err != nil {

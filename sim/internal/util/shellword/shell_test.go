@@ -16,3 +16,10 @@ func TestQuote(t *testing.T) {
 		})
 	}
 }
+
+func TestJoinKeepsAnEmptyWord(t *testing.T) {
+	const want = "-run '' -tags=a 'b c'"
+	if got := Join([]string{"-run", "", "-tags=a", "b c"}); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
