@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
@@ -102,28 +103,19 @@ func (r *Report) addCallers(f *Finding, view *render.Description) {
 
 // joinPlaces names each file once, as in "a_test.go:9, 12 and b_test.go:7".
 func joinPlaces(places []string) string {
-	sorted := slices.SortedFunc(slices.Values(places), func(a, b string) int {
-		fileA, _ := splitPlace(a)
-		fileB, _ := splitPlace(b)
-		return cmp.Or(cmp.Compare(fileA, fileB), cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
+	frames := callstack.ParseAll(places)
+	slices.SortFunc(frames, func(a, b callstack.Frame) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 	})
 	var perFile []string
-	previous := ""
-	for _, place := range sorted {
-		file, line := splitPlace(place)
-		if file == previous && perFile != nil {
-			perFile[len(perFile)-1] += ", " + line
+	for i, at := range frames {
+		if i > 0 && at.File == frames[i-1].File {
+			perFile[len(perFile)-1] += fmt.Sprint(", ", at.Line)
 		} else {
-			perFile = append(perFile, place)
+			perFile = append(perFile, at.String())
 		}
-		previous = file
 	}
 	return strings.Join(perFile, " and ")
-}
-
-func splitPlace(place string) (file, line string) {
-	start := strings.LastIndexByte(place, ':') + 1
-	return place[:start], place[start:]
 }
 
 func (r *RaceDetails) addOtherTests(view *render.Description) {

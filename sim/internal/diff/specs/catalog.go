@@ -2,9 +2,8 @@ package specs
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -86,14 +85,14 @@ func (c *catalog) list(t *loop.T, gaps *gapRecorder) bool {
 // declarationAt returns the declaration of the spec at a file and line, or nil if another binary owns the file. A spec that a
 // helper makes gets a declaration without source.
 func (c *catalog) declarationAt(place string) *declaration {
-	file, number, _ := strings.Cut(place, ".go:")
-	line, _ := strconv.Atoi(number) // without a line, no declaration matches
-	file += ".go"
-	if i := slices.IndexFunc(c.declared, func(d *declaration) bool { return d.isSpec && d.file == file && d.first <= line && line <= d.last }); i >= 0 {
+	at := callstack.Parse(place) // without a line, no declaration matches
+	if i := slices.IndexFunc(c.declared, func(d *declaration) bool {
+		return d.isSpec && d.file == at.File && d.first <= at.Line && at.Line <= d.last
+	}); i >= 0 {
 		return c.declared[i]
 	}
-	if !c.Owns[file] && slices.ContainsFunc(c.Tests, func(f *source.ModuleFile) bool { return f.Name == file }) {
+	if !c.Owns[at.File] && slices.ContainsFunc(c.Tests, func(f *source.ModuleFile) bool { return f.Name == at.File }) {
 		return nil
 	}
-	return &declaration{isSpec: true, file: file, first: line}
+	return &declaration{isSpec: true, file: at.File, first: at.Line}
 }

@@ -2,7 +2,6 @@ package pipeline
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
@@ -80,8 +79,7 @@ func (u *upgrader) blame(h *upgrade.Hazard, r *run.Result) string {
 	program, ran := u.head.Subject.Code(), coverage.BlockSet{}
 	ran.Add(r.Blocks)
 	spans, _ := ChangedLines(program.Report(ran, nil), u.head.Subject.Module(), added)
-	for i, caller := range h.Callers {
-		at := callstack.Parse(caller)
+	for i, at := range h.Callers {
 		first, last := program.Extent(coverage.Position{File: at.File, Line: at.Line})
 		j := slices.IndexFunc(spans, func(s FileSpan) bool { return s.File == at.File && first <= s.First && s.First <= last })
 		if j >= 0 && (i < nearFrames || len(spans) <= smallChange) {
@@ -91,9 +89,9 @@ func (u *upgrader) blame(h *upgrade.Hazard, r *run.Result) string {
 	}
 	switch {
 	case len(spans) == 1:
-		return spans[0].File + ":" + strconv.Itoa(spans[0].First)
+		return callstack.Frame{File: spans[0].File, Line: spans[0].First}.String()
 	case len(h.Callers) > 0:
-		return h.Callers[0]
+		return h.Callers[0].String()
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/replies"
@@ -202,7 +203,7 @@ func (q *inquiry) mayFake(pods scenario.Target) bool {
 }
 
 // stacksOf returns the distinct call stacks of the requests for a route.
-func stacksOf(run *engine.Trace, a run.Advice, route run.Route) (stacks [][]string) {
+func stacksOf(run *engine.Trace, a run.Advice, route run.Route) (stacks [][]callstack.Frame) {
 	prefix, _, _ := strings.Cut(route.Target, "*")
 	for i := range run.Steps {
 		step := &run.Steps[i]
@@ -210,8 +211,9 @@ func stacksOf(run *engine.Trace, a run.Advice, route run.Route) (stacks [][]stri
 			step.Point.Object != route.Target && (prefix == route.Target || !strings.HasPrefix(step.Point.Object, prefix)) {
 			continue
 		}
-		if !slices.ContainsFunc(stacks, func(known []string) bool { return slices.Equal(known, step.Exchange.Callers) }) {
-			stacks = append(stacks, step.Exchange.Callers)
+		stack := callstack.ParseAll(step.Exchange.Callers)
+		if !slices.ContainsFunc(stacks, func(known []callstack.Frame) bool { return slices.Equal(known, stack) }) {
+			stacks = append(stacks, stack)
 		}
 	}
 	return stacks

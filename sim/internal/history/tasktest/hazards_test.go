@@ -55,7 +55,9 @@ func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.Scripted
 		task.Check(err)
 		for _, h := range o.Hazards {
 			all = append(all, string(h.Type)+" "+h.Field, h.Title, strings.Join(h.Effect, "; "), strings.Join(h.Cause, "; "))
-			all = append(all, h.Callers...)
+			for _, frame := range h.Callers {
+				all = append(all, frame.String())
+			}
 		}
 	})
 	return all

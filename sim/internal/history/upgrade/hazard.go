@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
@@ -40,7 +41,7 @@ type Hazard struct {
 	Title         string
 	Effect, Cause []string
 	// Callers is the call stack of the request that went wrong, innermost first. It may be empty.
-	Callers []string
+	Callers []callstack.Frame
 	// Rollback reports that the old release was taking over again.
 	Rollback bool
 }
@@ -108,9 +109,9 @@ func (t *UpgradeTrial) actor() string {
 	return map[bool]string{false: "the new version", true: "the old version"}[t.Rollback]
 }
 
-func callersOf(step *engine.Step) []string {
+func callersOf(step *engine.Step) []callstack.Frame {
 	if step == nil || step.Exchange == nil {
 		return nil
 	}
-	return step.Exchange.Callers
+	return callstack.ParseAll(step.Exchange.Callers)
 }

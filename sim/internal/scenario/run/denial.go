@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 )
 
@@ -17,9 +18,9 @@ type Denial struct {
 	// Point and At identify the request.
 	Point engine.Point
 	At    time.Duration
-	// Callers is the call stack of the request, as in engine.Exchange. recorded is false if the run
+	// Callers is the call stack of the request, innermost first. recorded is false if the run
 	// did not record call stacks.
-	Callers  []string
+	Callers  []callstack.Frame
 	recorded bool
 	// Tolerated reports that the denial does not fail the no-forbidden check.
 	Tolerated bool
@@ -29,7 +30,7 @@ type Denial struct {
 func DenialAt(s *engine.Step) Denial {
 	d := Denial{Denial: *s.Denial, Process: s.Point.Process, Point: s.Point, At: s.At, recorded: s.Exchange != nil}
 	if d.recorded {
-		d.Callers = s.Exchange.Callers
+		d.Callers = callstack.ParseAll(s.Exchange.Callers)
 	}
 	return d
 }
@@ -45,7 +46,7 @@ func (d *Denial) Text() string {
 	lines := []string{d.Summary(), fmt.Sprintf("at %s, %s got 403: %s", check.FormatTime(d.At), d.Point.Action(), d.Message)}
 	switch {
 	case len(d.Callers) > 0:
-		lines = append(lines, "the request comes from "+d.Callers[0])
+		lines = append(lines, "the request comes from "+d.Callers[0].String())
 	case d.recorded:
 		lines = append(lines, "the request comes from a library, such as an informer or an event recorder")
 	}

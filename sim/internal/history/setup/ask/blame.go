@@ -85,7 +85,7 @@ const maxDistance = 8
 
 // preceding returns the read that the operator makes just before the line of its error, in the same function.
 func (e *evidence) preceding() *suspect {
-	logged := callstack.ParseAll(e.failure.Callers)
+	logged := e.failure.Callers
 	for _, at := range append([]callstack.Frame{e.site}, logged[:min(len(logged), 2)]...) { // a helper may do the logging
 		for line := at.Line; line >= at.Line-maxDistance; line-- { // the operator has got past any earlier read
 			if s := e.first(func(s *suspect) bool {

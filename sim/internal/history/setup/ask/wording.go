@@ -86,7 +86,7 @@ func (e *evidence) quote(q *render.Question) {
 		}
 		q.Errors = append(q.Errors, text)
 	}
-	if q.ErrorSource = strings.Join(positions(callstack.ParseAll(e.failure.Callers)), ", called from "); e.site.Line > 0 {
+	if q.ErrorSource = strings.Join(positions(e.failure.Callers), ", called from "); e.site.Line > 0 {
 		q.ErrorSource = positions([]callstack.Frame{e.site})[0]
 	}
 	if b := e.exitBlocker(); b != nil {

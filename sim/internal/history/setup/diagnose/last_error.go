@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
@@ -15,7 +16,7 @@ type Complaint struct {
 	// Texts are the operator's own words, the most telling first. Each is one line.
 	Texts []string
 	// Callers is the call stack of the last log line, if the run recorded it.
-	Callers []string
+	Callers []callstack.Frame
 }
 
 // maxLastWords is how many of its last log lines may explain why a process exits.
@@ -36,7 +37,7 @@ func ComplaintOf(s *discover.Sample, r *run.Result) (f Complaint) {
 		f.add(n.Text)
 	}
 	if len(logged) > 0 {
-		f.Callers = logged[0].Callers
+		f.Callers = callstack.ParseAll(logged[0].Callers)
 	}
 	return f
 }

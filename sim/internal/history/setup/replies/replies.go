@@ -27,6 +27,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 )
 
 // The AppRequest.Keyword of a command in a pod, and of a Redis command.
@@ -39,9 +41,8 @@ const (
 type AppRequest struct {
 	Keyword string // as in a stub's route, or Exec
 	Target  string // a path or a command
-	// Stacks are the call stacks that sent the request, if they are known. Each has the innermost frame first,
-	// in the form "internal/client.go:88 fetch".
-	Stacks [][]string
+	// Stacks are the call stacks that sent the request, if they are known. Each has the innermost frame first.
+	Stacks [][]callstack.Frame
 }
 
 // A Reply is one proposal.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
@@ -81,7 +82,7 @@ func TestFor(t *testing.T) {
 		from    string
 		want    []string
 	}{
-		"a type that a caller passes": {AppRequest{"get", "/health", [][]string{{"client/client.go:4 get", "client/client.go:9 health"}}}, "the type Cluster (client/client.go:9)", []string{
+		"a type that a caller passes": {AppRequest{"get", "/health", [][]callstack.Frame{callstack.ParseAll([]string{"client/client.go:4 get", "client/client.go:9 health"})}}, "the type Cluster (client/client.go:9)", []string{
 			`{"code":0,"color":"blue","paused":false,"phase":"active","ready":true,"shards":[]}`,
 			`{"color":"green","ready":true,"shards":[7]}`,
 			`{"code":0,"color":"blue","paused":false,"phase":"active","ready":true,"shards":[1]}`,

@@ -137,9 +137,9 @@ func functions(files ...*source.File) (all []site) {
 const maxSites = 4
 
 // frames returns the innermost functions of call stacks.
-func (s *Proposer) frames(stacks [][]string) (all []site) {
+func (s *Proposer) frames(stacks [][]callstack.Frame) (all []site) {
 	for _, stack := range stacks {
-		for _, frame := range callstack.ParseAll(stack[:min(len(stack), maxSites)]) {
+		for _, frame := range stack[:min(len(stack), maxSites)] {
 			// A frame's path is relative to its module, which may be a subfolder of the repository.
 			isOther := func(name string) bool { return !strings.HasSuffix(filepath.ToSlash(name), "/"+frame.File) }
 			candidates := slices.DeleteFunc(slices.Clone(s.code), isOther)
