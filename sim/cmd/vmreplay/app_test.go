@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // TestMain makes the test binary act as vmreplay when vmreplay starts itself as a worker. The
@@ -124,7 +125,9 @@ func TestExitCodeOfResults(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if code := replay.RecordOf(test.results...).Code().Int(); code != test.code {
+			record := verdict.NewRecord()
+			replay.RecordResults(record, test.results...)
+			if code := record.Code().Int(); code != test.code {
 				t.Errorf("exit code %d, want %d", code, test.code)
 			}
 		})

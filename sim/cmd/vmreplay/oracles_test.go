@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
@@ -77,10 +78,10 @@ func TestSearchWithOnlyOracles(t *testing.T) {
 	if report := find("none"); len(report.Findings) != 1 {
 		t.Errorf("got %d findings, want 1", len(report.Findings))
 	} else {
-		wantLines(t, finding.Text([]*finding.Report{report}, true, 0), "1. Only a restart of", oracle.RestartChangesNothing, "recovers only when the operator restarts")
+		wantLines(t, finding.Summarize([]*finding.Report{report}).RenderAll(render.Layout{Verbose: true}), "1. Only a restart of", oracle.RestartChangesNothing, "recovers only when the operator restarts")
 	}
 	if report := find("wake"); len(report.Findings) > 0 {
-		t.Errorf("got a finding for the fixed controller:\n%s", report.FindingText(&report.Findings[0]))
+		t.Errorf("got a finding for the fixed controller:\n%s", report.View(&report.Findings[0]).Text())
 	}
 }
 

@@ -1,12 +1,14 @@
 package finding
 
 import (
-	"io"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
 const baseline = `apiVersion: vmreplay/v1alpha1
@@ -110,13 +112,15 @@ func TestGoneOfShards(t *testing.T) {
 func TestRenamedScenario(t *testing.T) {
 	r := &Report{Scenario: "site", Findings: []Finding{{ID: "a"}, {ID: "b"}}}
 	r.Compare([]Known{{ID: "a", Scenario: "web"}, {ID: "b", Scenario: "web"}, {ID: "b", Scenario: "site"}})
-	for _, format := range []struct {
-		write func(io.Writer, []*Report) error
-		notes int
-	}{{Table, 1}, {Summary, 1}, {SARIF, 2}} { // a SARIF message has a text and a Markdown form
-		var b strings.Builder
-		if err := format.write(&b, []*Report{r}); err != nil || r.New() != 1 || strings.Count(b.String(), "only for the scenario web") != format.notes {
-			t.Errorf("%d new, error %v:\n%s", r.New(), err, &b)
+	summary := Summarize([]*Report{r})
+	var markdown, sarif strings.Builder
+	if err := errors.Join(summary.WriteMarkdown(&markdown), SARIF(&sarif, []*Report{r}, nil)); err != nil {
+		t.Fatal(err)
+	}
+	text := summary.RenderAll(render.Layout{Verbose: true})
+	for output, notes := range map[string]int{text: 1, markdown.String(): 1, sarif.String(): 2} { // a SARIF message has a text and a Markdown form
+		if r.New() != 1 || strings.Count(output, "only for the scenario web") != notes {
+			t.Errorf("%d new:\n%s", r.New(), output)
 		}
 	}
 }

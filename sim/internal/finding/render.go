@@ -14,37 +14,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
-// Table writes reports for a terminal, with the statistics of each search.
-func Table(w io.Writer, reports []*Report) error {
-	_, err := io.WriteString(w, Text(reports, true, 0))
-	return err
-}
-
-// Text renders reports and their summary for a terminal of the given width; 0 means that it is unknown.
-// verbose adds the statistics of each search, and the details of each finding.
-func Text(reports []*Report, verbose bool, width int) string {
-	return Summarize(reports).RenderAll(render.Layout{Width: width, Verbose: verbose})
-}
-
 // Summarize returns the reports as every format shows them, with the findings ranked and numbered.
 func Summarize(reports []*Report) *render.Summary {
 	return render.Summarize(views(foldRepeats(reports)))
 }
 
-// Summary writes Markdown: at most ten lines on the findings that are new, gone and known, and then the
-// worst new findings in full.
-func Summary(w io.Writer, reports []*Report) error { return Summarize(reports).WriteMarkdown(w) }
-
-// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request.
-func SARIF(w io.Writer, reports []*Report) error { return SARIFWithProblems(w, reports, nil) }
-
-// SARIFWithProblems is like SARIF, and adds the other reasons why the command has not passed.
-func SARIFWithProblems(w io.Writer, reports []*Report, problems []string) error {
+// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request. problems are the other reasons why the
+// command has not passed.
+func SARIF(w io.Writer, reports []*Report, problems []string) error {
 	return render.WriteSARIF(w, views(reports), problems...)
 }
-
-// FindingText renders one finding of the report for a terminal.
-func (r *Report) FindingText(f *Finding) string { return r.View(f).Text() }
 
 // NoVerdictText renders one inconclusive run of the report for a terminal.
 func (r *Report) NoVerdictText(n *NoVerdict) string { return r.noVerdictView(n).Text() }

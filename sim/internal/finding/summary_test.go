@@ -28,7 +28,7 @@ func reviewed() []*Report {
 
 func TestSummary(t *testing.T) {
 	var text strings.Builder
-	if err := Summary(&text, reviewed()); err != nil {
+	if err := Summarize(reviewed()).WriteMarkdown(&text); err != nil {
 		t.Fatal(err)
 	}
 	want := "1 new, 1 known, 1 gone, in 40 schedules\n" +
@@ -48,7 +48,7 @@ func TestSummary(t *testing.T) {
 		many[0].Findings = append(many[0].Findings, Finding{ID: fmt.Sprint(i)})
 	}
 	text.Reset()
-	err := Summary(&text, many)
+	err := Summarize(many).WriteMarkdown(&text)
 	if list, full, _ = strings.Cut(text.String(), "\n\n"); err != nil || strings.Count(list, "\n") != 9 || !strings.HasSuffix(list, "and 26 more") || strings.Count(full, "### ") != 5 {
 		t.Errorf("error %v, want ten lines and five findings:\n%s", err, text.String())
 	}
@@ -59,7 +59,7 @@ func TestSummary(t *testing.T) {
 func TestSARIF(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var text strings.Builder
-	if err := SARIF(&text, reviewed()); err != nil {
+	if err := SARIF(&text, reviewed(), nil); err != nil {
 		t.Fatal(err)
 	}
 	var log struct {
@@ -114,7 +114,7 @@ func TestSummaryOfHostileNames(t *testing.T) {
 	const evil = "`\n# <img> [a](b) \x1b"
 	k := Known{evil, evil, evil, evil, evil, 0, 0}
 	var b strings.Builder
-	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{ID: evil, Narrative: []string{evil}}, {Known: &k}}}})
+	err := Summarize([]*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{ID: evil, Narrative: []string{evil}}, {Known: &k}}}}).WriteMarkdown(&b)
 	if s, _, _ := strings.Cut(b.String(), "\n### "); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {
 		t.Errorf("error %v:\n%s", err, s)
 	}

@@ -70,15 +70,6 @@ func LoadAll(sources []Source, cat Catalog) ([]*Scenario, error) {
 	return all, errs.OrNil()
 }
 
-// LoadTree reads the scenario in the file root, or all scenarios below the directory root.
-func LoadTree(fsys fs.FS, root string, fixtures fs.FS, cat Catalog) ([]*Scenario, error) {
-	sources, err := find(fsys, root, func(string) fs.FS { return fixtures })
-	if err != nil {
-		return nil, err
-	}
-	return LoadAll(sources, cat)
-}
-
 // A loader holds the state of loading one scenario and its fixtures.
 type loader struct {
 	*syntax.Scope

@@ -214,7 +214,7 @@ type SearchSummary struct {
 	Statistics []string
 }
 
-// A BaselineEntry is an entry of a baseline file. Its fields are those of search.Known.
+// A BaselineEntry is an entry of a baseline file. Its fields are those of finding.Known.
 type BaselineEntry struct {
 	ID, Scenario, Test, Reason, Owner string
 	Budget, Depth                     int

@@ -65,7 +65,7 @@ func TestAFailureIsReportedAndSavedAfterRunsAreAbandoned(t *testing.T) {
 			announced := 0
 			s, r := abandonedAfter(t, c.runs, Options{Found: func(*finding.Finding) { announced++ }})
 			f := &r.Findings[0]
-			if text := r.FindingText(f); announced != 1 || r.New() != 1 || len(f.Notes) != 1 || !strings.Contains(f.Notes[0], c.note) {
+			if text := r.View(f).Text(); announced != 1 || r.New() != 1 || len(f.Notes) != 1 || !strings.Contains(f.Notes[0], c.note) {
 				t.Errorf("want a new finding with the note %q, got %d new, %d announced:\n%s", c.note, r.New(), announced, text)
 			}
 			if hasRun := f.Account.Title != "" && f.Consequence != 0; hasRun != c.hasRun || len(f.Schedule) == 0 || f.Message == "" {

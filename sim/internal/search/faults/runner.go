@@ -36,21 +36,6 @@ type Played struct {
 	Err      error // set instead of Outcome if the worker failed
 }
 
-// Play runs numbered schedules and yields their outcomes in order. While the caller handles one,
-// several workers continue with the next. A single worker waits instead, because concurrent runs in
-// one process interfere. When ctx is done, Play stops, and drops the outcomes that it has not yielded.
-func (r WorkerSet) Play(ctx context.Context, schedules iter.Seq2[int, fault.Schedule]) iter.Seq[Played] {
-	return func(yield func(Played) bool) {
-		_ = (&loop.Loop{Jobs: len(r)}).Do(ctx, func(t *loop.T) { // the task reports no error
-			for played := range r.play(t, schedules, func(fault.Schedule) int { return 1 }) {
-				if t.Stopped() || !yield(played) {
-					return
-				}
-			}
-		})
-	}
-}
-
 // play asks the loop for the runs of numbered schedules, and yields their outcomes in order. An outcome has no trace,
 // so cost says what a schedule costs. No worker is busy when the sequence ends.
 func (r WorkerSet) play(t *loop.T, schedules iter.Seq2[int, fault.Schedule], cost func(fault.Schedule) int) iter.Seq[Played] {

@@ -9,7 +9,23 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
+
+// Play runs numbered schedules and yields their outcomes in order. While the caller handles one,
+// several workers continue with the next. A single worker waits instead, because concurrent runs in
+// one process interfere. When ctx is done, Play stops, and drops the outcomes that it has not yielded.
+func (r WorkerSet) Play(ctx context.Context, schedules iter.Seq2[int, fault.Schedule]) iter.Seq[Played] {
+	return func(yield func(Played) bool) {
+		_ = (&loop.Loop{Jobs: len(r)}).Do(ctx, func(t *loop.T) { // the task reports no error
+			for played := range r.play(t, schedules, func(fault.Schedule) int { return 1 }) {
+				if t.Stopped() || !yield(played) {
+					return
+				}
+			}
+		})
+	}
+}
 
 func numbered(n int) iter.Seq2[int, fault.Schedule] {
 	return func(yield func(int, fault.Schedule) bool) {

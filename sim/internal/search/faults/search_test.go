@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
@@ -248,12 +249,9 @@ func TestNeverReached(t *testing.T) {
 	if diff := cmp.Diff([]string{"page-comes-first"}, r.Coverage.NeverReached); diff != "" {
 		t.Errorf("never reached (-want +got):\n%s", diff)
 	}
-	var table strings.Builder
-	if err := finding.Table(&table, []*finding.Report{r}); err != nil {
-		t.Fatal(err)
-	}
-	if want := "conditions that were never true: page-comes-first"; !strings.Contains(table.String(), want) {
-		t.Errorf("%q is not in\n%s", want, table.String())
+	table := finding.Summarize([]*finding.Report{r}).RenderAll(render.Layout{Verbose: true})
+	if want := "conditions that were never true: page-comes-first"; !strings.Contains(table, want) {
+		t.Errorf("%q is not in\n%s", want, table)
 	}
 	reached := *r
 	reached.Coverage.Judged, reached.Shards, reached.Of = []string{"page-comes-first"}, []int{2}, 2

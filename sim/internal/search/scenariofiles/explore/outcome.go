@@ -46,7 +46,7 @@ func (r *SessionResult) WriteSARIF(w io.Writer) error {
 			problems = append(problems, objection.Reason)
 		}
 	}
-	return finding.SARIFWithProblems(w, r.Reports, problems)
+	return finding.SARIF(w, r.Reports, problems)
 }
 
 const noVerdict = "no verdict"

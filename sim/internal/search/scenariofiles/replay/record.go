@@ -33,13 +33,6 @@ func RecordResults(record *verdict.Record, results ...report.Result) {
 	}
 }
 
-// RecordOf returns the record of a command that has planned exactly the runs that it has made, such as the replay of one finding.
-func RecordOf(results ...report.Result) *verdict.Record {
-	record := verdict.NewRecord()
-	RecordResults(record, results...)
-	return record
-}
-
 func resultOf(r report.Result) verdict.ItemResult {
 	switch {
 	case isUnreliable(r):
