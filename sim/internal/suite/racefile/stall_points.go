@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"text/tabwriter"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
@@ -15,8 +14,7 @@ import (
 // PrintStallPoints repeats the run, and lists the points at which a goroutine of its test can stall. It prints nothing for
 // a race between requests, whose own points would get lost among those of client-go.
 func (v *View) PrintStallPoints(ctx context.Context, run suite.CaseRunner, w io.Writer) error {
-	hasStall := slices.ContainsFunc(v.race.Schedule.Faults(), suite.IsStall)
-	if len(v.Test.Operations) > 0 && !hasStall {
+	if len(v.Test.Operations) > 0 && !v.race.Schedule.HasStalls() {
 		return nil
 	}
 	c := ViewInvocation(v.suite, v.race)

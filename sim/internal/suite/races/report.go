@@ -153,14 +153,12 @@ func WithFailed(all []Failed, f Failed) []Failed {
 // A KindName names a kind of fault.
 type KindName string
 
-// The values of KindName.
+// The kinds that have fields of their own in stored reports. Any other kind declares its name in its own folder.
 const (
 	// OfRequests includes the rounds that only have another seed.
 	OfRequests KindName = "requests"
 	OfStalls   KindName = "stalls"
 	OfClock    KindName = "clock"
-	OfVersions KindName = "versions"
-	OfRelists  KindName = "relists"
 )
 
 // These stand for the other uses of a search's time in SuiteReport.Yields. They have no trials.

@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// HasClockFaults reports whether the schedule changes what the clock shows.
-func (s Schedule) HasClockFaults() bool { return slices.ContainsFunc(s.Faults(), suite.IsOfClock) }
+// changesAValue reports whether a fault changes a value that the program reads, such as the time. Nothing is late, and nothing fails.
+func changesAValue(f engine.Fault) bool { return suite.IsOfClock(f) || suite.IsOfVersion(f) }
 
-// HasVersionFaults reports whether the schedule makes the resource version gain a digit.
-func (s Schedule) HasVersionFaults() bool { return slices.ContainsFunc(s.Faults(), suite.IsOfVersion) }
+// IsDelay reports whether a fault only makes something late, so that a search may change its length.
+func IsDelay(f engine.Fault) bool { return !suite.IsError(f) && !changesAValue(f) }
 
 // ChangesTiming reports whether a schedule has more than a seed. The order of a map depends on the virtual time, so a
 // delay may fail a test only because it draws another order.
@@ -73,14 +73,14 @@ func (s Schedule) Plan() *suite.FaultPlan {
 	return p
 }
 
-// errorRarity is the delay that is taken to be as rare as a failed request, or as a fault of the clock or of the resource version.
+// errorRarity is the delay that is taken to be as rare as any fault that is no delay, such as a failed request.
 const errorRarity = time.Second
 
 // BadLuck measures how unlikely the faults are, as a total delay.
 func (s Schedule) BadLuck() time.Duration {
 	luck := s.TotalDelay()
 	for _, f := range s.Faults() {
-		if suite.IsError(f) || suite.IsOfClock(f) || suite.IsOfVersion(f) {
+		if !IsDelay(f) {
 			luck += errorRarity
 		}
 	}
@@ -105,7 +105,7 @@ func (s Schedule) LongestDelay() (longest time.Duration) {
 
 // delayOf returns for how long a fault makes something late.
 func delayOf(f engine.Fault) time.Duration {
-	if suite.IsOfClock(f) {
+	if changesAValue(f) {
 		return 0
 	}
 	return f.Lasts()
@@ -185,7 +185,7 @@ func (s Schedule) WithDelays(change func(time.Duration) time.Duration) Schedule 
 	for i, e := range s.Entries {
 		faults := slices.Clone(e.Faults)
 		for k, f := range faults {
-			if !suite.IsError(f) && !suite.IsOfClock(f) && !suite.IsOfVersion(f) {
+			if IsDelay(f) {
 				faults[k] = Lasting(f, change(f.Lasts()))
 			}
 		}

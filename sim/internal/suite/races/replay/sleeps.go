@@ -57,7 +57,7 @@ func outlastingSleeps(saved races.Schedule, test *suite.TestRun) (all []heldSche
 	wakeUps := wakeUpsOf(test, shortestPause)
 	for k, f := range saved.Last().Faults {
 		began, isApplied := beginningOf(f.Point, test)
-		if !isApplied || suite.IsError(f) || suite.IsOfClock(f) {
+		if !isApplied || !races.IsDelay(f) {
 			continue
 		}
 		later := slices.DeleteFunc(slices.Clone(wakeUps), func(w wakeUp) bool { return w.at <= began+max(f.Lasts(), shortestPause) })

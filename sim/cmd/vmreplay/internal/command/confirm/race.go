@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -30,14 +31,8 @@ func WhyNotRace(race *races.Race) string {
 		return "this is advice, and a real run shows only whether a test fails: add an assertion that objects to it, and search again"
 	case race.Failure.DataRace != nil:
 		return "the finding is a report of Go's race detector, which needs no real servers: to see it without the simulation, repeat the test with go test -race -count=100"
-	case race.Schedule.HasClockFaults():
-		return "the finding needs the clock to show a certain time, and only the simulation can set it: to see a boundary with go test, sleep until it at the line that vmreplay show prints"
-	case race.Schedule.HasVersionFaults():
-		return "the finding needs the resource version to gain a digit, and only the simulation can set the counter: to see it with go test, write objects until the version is just below a power of ten, before the write that vmreplay show prints"
-	case slices.ContainsFunc(race.Schedule.Faults(), suite.IsStall):
-		return "the finding stalls a goroutine, and only the simulation can hold one: to see it with go test, add a time.Sleep at each stall that vmreplay show prints"
 	}
-	return ""
+	return kinds.WhyOnlySimulated(race.Schedule)
 }
 
 // Race runs the finding of a suite on real envtest, after WhyNotRace has accepted it. The error is about the input or the

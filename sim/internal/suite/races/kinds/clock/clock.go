@@ -1,6 +1,9 @@
 package clock
 
 import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
@@ -14,7 +17,9 @@ type ClockKind struct{}
 func (ClockKind) Name() races.KindName { return races.OfClock }
 
 // Decides implements kinds.FaultKind.
-func (ClockKind) Decides(s races.Schedule) bool { return s.HasClockFaults() }
+func (ClockKind) Decides(s races.Schedule) bool {
+	return slices.ContainsFunc(s.Faults(), suite.IsOfClock)
+}
 
 // NewPlanner implements kinds.FaultKind.
 func (ClockKind) NewPlanner(of *planning.SearchedSuite) planning.Planner { return newClockPlanner(of) }
@@ -51,4 +56,12 @@ func (ClockKind) Similar(saved *analysis.FailureAnalysis, _ bool) ([]races.Sched
 		return nil, false
 	}
 	return similarClockFaults(saved.Schedule, surveyed), true
+}
+
+// WhyOnlySimulated says why real servers cannot repeat a fault of this kind. It returns "" for other faults.
+func (ClockKind) WhyOnlySimulated(f engine.Fault) string {
+	if !suite.IsOfClock(f) {
+		return ""
+	}
+	return "the finding needs the clock to show a certain time, and only the simulation can set it: to see a boundary with go test, sleep until it at the line that vmreplay show prints"
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
@@ -33,7 +32,7 @@ func (p *relistPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) (
 	if !p.searched.MayFailWrites || reference.Missing.Contains(capability.QueueTracing) {
 		return nil, false
 	}
-	keyOf := planning.KeyMaker(races.OfRelists, test.Name)
+	keyOf := planning.KeyMaker(RelistKind{}.Name(), test.Name)
 	for _, t := range trialsOf(test) {
 		if p.tests[t.aim] == testsPerAim {
 			continue

@@ -20,7 +20,7 @@ import (
 type RelistKind struct{}
 
 // Name implements kinds.FaultKind.
-func (RelistKind) Name() races.KindName { return races.OfRelists }
+func (RelistKind) Name() races.KindName { return "relists" }
 
 // Decides implements kinds.FaultKind.
 func (RelistKind) Decides(s races.Schedule) bool { return slices.ContainsFunc(s.Faults(), isRelist) }

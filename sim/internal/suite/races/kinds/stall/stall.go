@@ -3,6 +3,7 @@ package stall
 import (
 	"math/rand/v2"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
@@ -69,4 +70,12 @@ func (StallKind) Similar(saved *analysis.FailureAnalysis, isUnapplied bool) ([]r
 		return nil, false
 	}
 	return similarStalls(saved.Schedule, surveyed, isUnapplied), true
+}
+
+// WhyOnlySimulated says why real servers cannot repeat a fault of this kind. It returns "" for other faults.
+func (StallKind) WhyOnlySimulated(f engine.Fault) string {
+	if !suite.IsStall(f) {
+		return ""
+	}
+	return "the finding stalls a goroutine, and only the simulation can hold one: to see it with go test, add a time.Sleep at each stall that vmreplay show prints"
 }

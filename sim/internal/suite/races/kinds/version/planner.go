@@ -6,7 +6,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
@@ -45,7 +44,7 @@ type versionPlanner struct {
 
 // Add implements planning.Planner.
 func (p *versionPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (keys []planning.TrialKey, canVary bool) {
-	keyOf := planning.KeyMaker(races.OfVersions, test.Name)
+	keyOf := planning.KeyMaker(VersionKind{}.Name(), test.Name)
 	trialOf := func(faults fault.Schedule) trial {
 		key := keyOf(faults[0].Point)
 		keys = append(keys, key)

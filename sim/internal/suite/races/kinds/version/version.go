@@ -3,6 +3,7 @@ package version
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
@@ -13,10 +14,12 @@ import (
 type VersionKind struct{}
 
 // Name implements kinds.FaultKind.
-func (VersionKind) Name() races.KindName { return races.OfVersions }
+func (VersionKind) Name() races.KindName { return "versions" }
 
 // Decides implements kinds.FaultKind.
-func (VersionKind) Decides(s races.Schedule) bool { return s.HasVersionFaults() }
+func (VersionKind) Decides(s races.Schedule) bool {
+	return slices.ContainsFunc(s.Faults(), suite.IsOfVersion)
+}
 
 // NewPlanner implements kinds.FaultKind.
 func (VersionKind) NewPlanner(of *planning.SearchedSuite) planning.Planner {
@@ -44,4 +47,12 @@ func (VersionKind) Similar(saved *analysis.FailureAnalysis, _ bool) (similar []r
 		}
 	}
 	return similar, true
+}
+
+// WhyOnlySimulated says why real servers cannot repeat a fault of this kind. It returns "" for other faults.
+func (VersionKind) WhyOnlySimulated(f engine.Fault) string {
+	if !suite.IsOfVersion(f) {
+		return ""
+	}
+	return "the finding needs the resource version to gain a digit, and only the simulation can set the counter: to see it with go test, write objects until the version is just below a power of ten, before the write that vmreplay show prints"
 }
