@@ -83,3 +83,16 @@ func TestImageFilesOfWildcards(t *testing.T) {
 		}
 	}
 }
+
+func TestAContinuedInstructionMayHoldCommentsAndEmptyLines(t *testing.T) {
+	o, err := Find(testfiles.New(t, map[string]string{
+		"go.mod": "module gears.example/gears\n", "main.go": "package main\nfunc main() {}\n", "one.txt": "1", "two.txt": "2",
+		"Dockerfile": "FROM small\n# not continued \\\ncopy\tone.txt \\ \n  # a comment\n\n  two.txt /etc/\nENTRYPOINT [\"/gears\"]\n",
+	}), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(map[string]string{"/etc/one.txt": "one.txt", "/etc/two.txt": "two.txt"}, o.Pod.Image); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

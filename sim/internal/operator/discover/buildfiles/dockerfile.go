@@ -6,7 +6,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -41,17 +40,13 @@ func (s *stage) commandLine(args []string) []string {
 	return commandline.WithoutInit(slices.Concat(s.entrypoint, args))
 }
 
-// commandWords returns the words of an ENTRYPOINT or CMD instruction, which has a JSON list or a line for the shell.
-func commandWords(line string) (words []string) {
-	text := strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line), strings.Fields(line)[0]))
-	if json.Unmarshal([]byte(text), &words) != nil {
-		return strings.Fields(text)
+// commandWords returns the words of an ENTRYPOINT or CMD instruction, whose arguments are a JSON list or a line for the shell.
+func commandWords(arguments string) (words []string) {
+	if json.Unmarshal([]byte(arguments), &words) != nil {
+		return strings.Fields(arguments)
 	}
 	return words
 }
-
-// platformArgs substitutes the target platform of the image: Linux on this machine's architecture.
-var platformArgs = strings.NewReplacer("${TARGETARCH}", runtime.GOARCH, "$TARGETARCH", runtime.GOARCH, "${TARGETOS}", "linux", "$TARGETOS", "linux")
 
 // parse sets d.stages to the build stages that produce a final image. It drops intermediate stages,
 // which other stages copy from.
@@ -60,13 +55,12 @@ func (d *dockerfile) parse(b *BuildFiles) {
 		return // already parsed for another program
 	}
 	s := newStage(nil, nil)
-	for line := range strings.Lines(strings.ReplaceAll(platformArgs.Replace(d.text), "\\\n", " ")) {
-		words := strings.Fields(line)
-		args := slices.DeleteFunc(words[min(len(words), 1):], func(arg string) bool { return strings.HasPrefix(arg, "--") && !strings.HasPrefix(arg, "--from=") })
+	for instruction, arguments := range instructions(d.text) {
+		args := slices.DeleteFunc(strings.Fields(arguments), func(arg string) bool { return strings.HasPrefix(arg, "--") && !strings.HasPrefix(arg, "--from=") })
 		if len(args) == 0 {
 			continue
 		}
-		switch strings.ToUpper(words[0]) {
+		switch instruction {
 		case "FROM":
 			s = newStage(d.stages, args)
 			d.stages = append(d.stages, s)
@@ -76,10 +70,10 @@ func (d *dockerfile) parse(b *BuildFiles) {
 			d.copy(b, s, args)
 		case "ENTRYPOINT", "CMD":
 			s.programs = append(s.programs, path.Base(strings.Trim(args[0], `[]",`)))
-			if strings.EqualFold(words[0], "CMD") {
-				s.cmd = commandWords(line)
+			if instruction == "CMD" {
+				s.cmd = commandWords(arguments)
 			} else {
-				s.entrypoint = commandWords(line)
+				s.entrypoint = commandWords(arguments)
 			}
 		case "RUN":
 			if len(args) == 4 && args[0] == "ln" && strings.HasPrefix(args[1], "-s") && !path.IsAbs(args[2]) {

@@ -54,9 +54,8 @@ func (d *dockerfile) commands(args map[string]string) (all []string) {
 			return cmp.Or(values[name], fallback, unknownValue)
 		})
 	}
-	for line := range strings.Lines(strings.ReplaceAll(platformArgs.Replace(d.text), "\\\n", " ")) {
-		instruction, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
-		switch strings.ToUpper(instruction) {
+	for instruction, rest := range instructions(d.text) {
+		switch instruction {
 		case "ARG":
 			for _, found := range assignment.FindAllStringSubmatch(rest, -1) {
 				name, passed := found[1], args[found[1]]
