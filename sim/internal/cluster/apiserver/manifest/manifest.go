@@ -38,7 +38,7 @@ func Files(path string, read func(name string, text []byte)) error {
 // documents. On a syntax error it returns the objects before the error, and the error names the file.
 func Objects(file string, text []byte) (all []*yaml.Node, err error) {
 	// Concatenated files can have a byte order mark at the start of any line.
-	text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\n\ufeff"), []byte("\n"))
+	text = bytes.ReplaceAll(userfile.Normalize(text), []byte("\n\ufeff"), []byte("\n"))
 	documents, isJSON := jsonDocuments(text)
 	if !isJSON {
 		documents, err = yamlDocuments(file, text)

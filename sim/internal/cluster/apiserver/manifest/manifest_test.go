@@ -1,8 +1,10 @@
 package manifest_test
 
 import (
+	"encoding/binary"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -29,6 +31,7 @@ func TestFileFormats(t *testing.T) {
 		{"concatenated files with BOMs", bom + asYAML + "---\n" + bom + asYAML + bom + "---\n" + asYAML, 3},
 		{"JSON", asJSON, 1},
 		{"JSON with BOM and CRLF", bom + strings.ReplaceAll(asJSON, "\n", "\r\n"), 1},
+		{"JSON in UTF-16", inUTF16(bom + asJSON), 1},
 		{"JSON stream", "\t" + asJSON + asJSON, 2},
 		{"JSON list", `{"kind": "List", "items": [` + asJSON + "," + asJSON + "]}", 2},
 		{"YAML in flow style", `{kind: A, data: {text: "a/😀\n", list: [1, 1.5, true, null, "no", "2", {}]}}` + "\n---\n", 1},
@@ -45,6 +48,15 @@ func TestFileFormats(t *testing.T) {
 			}
 		})
 	}
+}
+
+// inUTF16 encodes a text as the redirections of Windows PowerShell do.
+func inUTF16(text string) string {
+	var encoded []byte
+	for _, unit := range utf16.Encode([]rune(text)) {
+		encoded = binary.LittleEndian.AppendUint16(encoded, unit)
+	}
+	return string(encoded)
 }
 
 func TestPositionsInJSON(t *testing.T) {

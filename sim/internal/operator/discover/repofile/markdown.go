@@ -10,7 +10,8 @@ import (
 )
 
 var (
-	// codeBlock matches a fenced code block in Markdown.
+	// codeBlock matches a fenced code block in Markdown, however deeply it is indented. A parser of CommonMark would miss
+	// some, such as those in the tabs and notes of MkDocs.
 	codeBlock  = regexp.MustCompile("(?ms)^([ \t]*)```[^\n]*\n(.*?)^[ \t]*```")
 	inlineCode = regexp.MustCompile("`+([^`\n]+)`+")
 )
