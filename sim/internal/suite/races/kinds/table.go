@@ -28,6 +28,9 @@ var All = []KindRow{
 	{relist.RelistKind{}, map[SearchPhase]RoundShare{Early: {Weight: 1, First: -2}, Late: {Weight: 1, First: 5}, NoRequests: {Weight: 1, First: 5}}},
 }
 
+// Usual names the kind of the first row, which gets every round that no other kind takes.
+var Usual = All[0].Name()
+
 // Of returns the kind that decides about a schedule.
 func Of(s races.Schedule) FaultKind {
 	for _, row := range slices.Backward(All[1:]) {

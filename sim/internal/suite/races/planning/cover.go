@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// A Candidate is a trial that the plan may include.
-type Candidate struct {
+// An AimedTrial is a candidate that the plan may include.
+type AimedTrial struct {
 	Test string
 	// Cost is that of one run of the test, in any unit that all candidates share.
 	Cost int
@@ -18,7 +18,7 @@ type Candidate struct {
 // one that the plan leaves out. The key comes from an aim, so it stays the same if an edit moves the trial to another test.
 //
 // The aims with the fewest candidates choose first, so a trial that is needed anyway strikes its other aims.
-func Cover(candidates []Candidate) []TrialKey {
+func Cover(candidates []AimedTrial) []TrialKey {
 	c := covering{candidates: candidates, holders: map[Aim][]int{}, isCovered: map[Aim]bool{}, load: map[string]int{}}
 	c.open = make([]int, len(candidates))
 	var aims []Aim
@@ -49,7 +49,7 @@ func Cover(candidates []Candidate) []TrialKey {
 
 // A covering is the state of Cover.
 type covering struct {
-	candidates []Candidate
+	candidates []AimedTrial
 	// holders lists the indexes of the candidates that have each aim.
 	holders   map[Aim][]int
 	isCovered map[Aim]bool

@@ -31,10 +31,10 @@ func (all *rounds) kindOfRound(number int) races.KindName {
 // kindWithBroadTrials gives every other round to requests, and lets the remaining kinds take turns. Whoever selects one test
 // usually has a flake of unknown cause, and a minute may hold too few rounds for the narrow trials of even one kind.
 func (all *rounds) kindWithBroadTrials(number int) (_ races.KindName, ok bool) {
-	others := all.kindsThat(planning.Planner.HasBroadTrials, races.OfRequests)
+	others := all.kindsThat(planning.Planner.HasBroadTrials, kinds.Usual)
 	isTurnOfRequests := all.dealt <= openingRounds || number%2 == 0 || len(others) == 0
 	if isTurnOfRequests && all.requests.HasBroadTrials() {
-		return races.OfRequests, true
+		return kinds.Usual, true
 	}
 	if len(others) == 0 {
 		return "", false
@@ -70,7 +70,7 @@ func (all *rounds) kindInCycle(number int) races.KindName {
 	position := number % cycle
 	isOpening := all.dealt <= requestRounds && all.requests.HasBroadTrials()
 	if isOpening || position == 0 {
-		return races.OfRequests
+		return kinds.Usual
 	}
 	candidates := all.kindsThat(canFillRound)
 	for _, row := range slices.Backward(kinds.All) {
@@ -79,7 +79,7 @@ func (all *rounds) kindInCycle(number int) races.KindName {
 		}
 	}
 	if len(candidates) == 0 {
-		return races.OfRequests
+		return kinds.Usual
 	}
 	return candidates[0]
 }

@@ -46,7 +46,7 @@ func newRounds(of *planning.SearchedSuite) *rounds {
 	for _, kind := range kinds.All {
 		all.planners[kind.Name()] = kind.NewPlanner(of)
 	}
-	all.requests = all.planners[races.OfRequests].(*request.RequestPlanner)
+	all.requests = all.planners[kinds.Usual].(*request.RequestPlanner)
 	return all
 }
 
@@ -76,7 +76,7 @@ func (all *rounds) offer(due memory.Cohort) {
 func (all *rounds) next() planning.SearchRound {
 	all.advanceCohorts()
 	all.dealt++
-	r := planning.SearchRound{Number: all.position(), Seed: all.Seed, Kind: races.OfRequests, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string][]planning.TrialKey{}}
+	r := planning.SearchRound{Number: all.position(), Seed: all.Seed, Kind: kinds.Usual, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string][]planning.TrialKey{}}
 	r.Plan.Tests = all.tests
 	r.Company = all.companyOf(r.Number)
 	if r.Company == nil {
@@ -156,7 +156,7 @@ func (all *rounds) rest(of planning.SearchRound, order [][]string) planning.Sear
 // caseOfRound returns the run of a round.
 func (s *suiteSearch) caseOfRound(t *loop.T, r planning.SearchRound) loop.Case {
 	r.Plan.AllowsShortcuts = true
-	r.Plan.KeepsPassed = r.Plan.KeepsPassed || s.learnsFrom(r)
+	r.Plan.KeepsPassed = r.Plan.KeepsPassed || s.options.learnsFrom(r)
 	return s.runner.Case(t, s.Suite.Case(r.Seed, r.Plan))
 }
 

@@ -350,7 +350,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 			s.Searched = append(s.Searched, test.Name)
 		}
 		s.countTrials(of, test, r)
-		if s.learnsFrom(of) && of.Covers[test.Name] != nil {
+		if s.options.learnsFrom(of) && of.Covers[test.Name] != nil {
 			s.rounds.requests.Observe(test)
 		}
 		delete(of.Covers, test.Name)

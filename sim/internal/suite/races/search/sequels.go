@@ -1,7 +1,7 @@
 package search
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
@@ -13,8 +13,8 @@ const sequelInterval = 32
 
 // learnsFrom reports whether the planner of requests sees the run of a round. A shard that runs only some rounds learns nothing,
 // because its further rounds would differ from those of the other shards.
-func (s *suiteSearch) learnsFrom(r planning.SearchRound) bool {
-	return r.Kind == races.OfRequests && len(r.Covers) > 0 && !s.options.dividesRounds()
+func (o Options) learnsFrom(r planning.SearchRound) bool {
+	return r.Kind == kinds.Usual && len(r.Covers) > 0 && !o.dividesRounds()
 }
 
 func (all *rounds) areSequelsDue() bool {

@@ -51,10 +51,10 @@ const testOverhead = 20
 
 // ChooseTrials implements planning.AimingPlanner.
 func (p *RequestPlanner) ChooseTrials() (plan []planning.TrialKey) {
-	var candidates []planning.Candidate
+	var candidates []planning.AimedTrial
 	for _, test := range p.added {
 		for _, t := range test.spare {
-			candidates = append(candidates, planning.Candidate{Test: test.test, Cost: testOverhead + len(test.operations), Aims: t.aims})
+			candidates = append(candidates, planning.AimedTrial{Test: test.test, Cost: testOverhead + len(test.operations), Aims: t.aims})
 		}
 	}
 	keys := planning.Cover(candidates)

@@ -60,14 +60,14 @@ func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([
 // than another.
 func (p *stallPlanner) ChooseTrials() (plan []planning.TrialKey) {
 	tests := p.searched.TestsThat(p.canStall)
-	var candidates []planning.Candidate
+	var candidates []planning.AimedTrial
 	for _, test := range tests {
 		cost := planning.PointsPerRound
 		if unit := p.searched.Units[test.Name]; unit != nil {
 			cost += unit.Points
 		}
 		for _, t := range p.surveys[test.Name].spare {
-			candidates = append(candidates, planning.Candidate{Test: test.Name, Cost: cost, Aims: t.plannedAims(p.searched)})
+			candidates = append(candidates, planning.AimedTrial{Test: test.Name, Cost: cost, Aims: t.plannedAims(p.searched)})
 		}
 	}
 	keys := planning.Cover(candidates)
