@@ -181,6 +181,8 @@ func stepOf(o *suite.Operation) engine.Step {
 	case o.At == 0:
 		s.Point.Verb, s.Point.Detail = verbHeld, strings.TrimSpace(o.Point.Verb+" "+o.Point.Detail)
 		s.At, s.Outcome = o.Raised, "beyond the test's end"
+	case o.IsEvent() && suite.IsError(o.Fault):
+		s.Outcome = engine.OutcomeWatchBroken
 	case o.IsEvent():
 		s.Outcome = engine.OutcomeDelivered
 	}

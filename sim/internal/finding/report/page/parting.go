@@ -58,7 +58,11 @@ func newPartingSide(title string, r Run, from int) partingSide {
 func newPartingStep(r *record.Record, step *record.Step) partingStep {
 	out := partingStep{At: formatMicros(step.At)}
 	if step.Verb == engine.VerbDeliver {
-		out.Text = words(step.Process+":", "sees", step.Detail, step.Kind, step.Object)
+		verb := "sees"
+		if step.Outcome == engine.OutcomeWatchBroken {
+			verb = "misses"
+		}
+		out.Text = words(step.Process+":", verb, step.Detail, step.Kind, step.Object)
 		return out
 	}
 	actor := words(step.Process, r.Lanes[step.Lane].Name)

@@ -184,7 +184,9 @@ func columns(s *engine.Step) [5]string {
 	pt := s.Point
 	object := strings.TrimSpace(pt.Kind + " " + pt.Object)
 	action, result := pt.Verb, s.Outcome
-	if pt.Verb == engine.VerbDeliver {
+	if pt.Verb == engine.VerbDeliver && s.Class() == engine.ClassWatchBroken {
+		action = "misses " + pt.Detail
+	} else if pt.Verb == engine.VerbDeliver {
 		action = "sees " + pt.Detail
 		result = fmt.Sprintf("%s after the server", s.At-s.Raised)
 	} else if pt.Detail != "" {

@@ -169,3 +169,15 @@ func TestFieldsOfAnEvent(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEventThatIsNotDeliveredIsNotSeen(t *testing.T) {
+	point := engine.Point{Process: "controller", Verb: engine.VerbDeliver, Kind: "Pod", Object: "web", Detail: engine.Deleted}
+	trace := &engine.Trace{Steps: []engine.Step{{Point: point, Outcome: engine.OutcomeWatchBroken}}}
+	var out strings.Builder
+	if err := timeline.Print(&out, trace, timeline.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(out.String(), "misses DELETED  Pod web  watch broken") {
+		t.Errorf("expected an event that the controller misses, found\n%s", &out)
+	}
+}

@@ -92,6 +92,7 @@ function pointName(s) { return s.name || `${s.process}: ${[s.verb, s.kind, s.obj
 // stepLine returns a short description of a step, without its process.
 function stepLine(s) {
   const object = [s.kind, s.object].filter(Boolean).join(' ');
+  if (s.verb === 'deliver' && s.outcome === 'watch broken') return `misses ${s.detail} ${object}: ${s.outcome}`;
   if (s.verb === 'deliver') return `sees ${s.detail} ${object}, ${span(s.at - s.raised)} after the server`;
   const version = s.version ? `, rv ${s.version}` : '';
   return `${[s.verb, s.detail, object].filter(Boolean).join(' ')}: ${s.outcome}${version}`;
