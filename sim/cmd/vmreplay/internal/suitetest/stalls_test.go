@@ -75,7 +75,7 @@ func TestAGoroutineOfTheSetUpStartsLate(t *testing.T) {
 	const pkg = "./testdata/latectx"
 	search := func() string {
 		text, _ := prebuilt(t, suiteFixture, pkg, "--budget=12").expect(exitFailed, `^1\. .*race of the test`, `1 new finding`,
-			`a new goroutine of the set-up stalls`, `the set-up does not wait for its\s+goroutine`, `testdata/latectx/suite_test.go:42\b`)
+			`a new goroutine of the set-up stalls`, `the set-up does not wait for its\s+goroutine`, `testdata/latectx/suite_test.go:44 in `, `the test uses\s+ctx\s+before`)
 		return text
 	}
 	text := search()

@@ -39,6 +39,7 @@ func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
 
 // explanations are tried in this order. Each reports whether it has found the culprit.
 var explanations = []func(*analysis.FailureAnalysis, *races.Race) bool{
+	explainLateAssignment,
 	explainInterference, explainPanic, explainExit, explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead, explainHandlerRead,
 }
 
