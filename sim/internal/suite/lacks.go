@@ -1,7 +1,9 @@
 package suite
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
@@ -60,6 +62,29 @@ func (r *SuiteResult) SkipsForLack() (tests []wire.Test) {
 		}
 	}
 	return tests
+}
+
+// NeedingNetwork names the tests that have not passed after they were refused the network.
+func (r *SuiteResult) NeedingNetwork() (names []string) {
+	for _, l := range r.Lacks {
+		if l.Test.Name != "" && Unreachable(l.Remarks) != "" && !slices.Contains(names, l.Test.Name) {
+			names = append(names, l.Test.Name)
+		}
+	}
+	return names
+}
+
+// DescribeNetworkNeeds names all of several tests that need the network, because a summary gives only the first few a line of
+// their own. It returns "" for fewer than two.
+func DescribeNetworkNeeds(names []string) string {
+	if len(names) < 2 {
+		return ""
+	}
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	return fmt.Sprintf("%d tests need the network, which a simulated suite lacks: %s", len(names), strings.Join(quoted, ", "))
 }
 
 func (r *SuiteResult) lacksOf(test wire.Test) []wire.Remark {

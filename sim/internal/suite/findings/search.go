@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -104,6 +105,9 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	}
 	countSearch(r, found, commandFor(limits))
 	l.noteGaps(found)
+	if needs := suite.DescribeNetworkNeeds(found.NeedingNetwork); needs != "" {
+		l.note(NoteNoVerdict, verdict.Unfinished, "%s", needs)
+	}
 	for _, f := range found.Broken {
 		l.noteBroken(f, found.Races)
 	}

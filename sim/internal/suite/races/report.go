@@ -53,6 +53,8 @@ type SuiteReport struct {
 	// are not searched.
 	Searched []string
 	Broken   []Failed
+	// NeedingNetwork names the tests among Broken that were refused the network.
+	NeedingNetwork []string
 	// TooSlow holds the tests that have not ended in time without faults. They are not searched either.
 	TooSlow []SlowTest
 	// Retried holds the specs that pass without faults only at a later attempt. They are not searched either.

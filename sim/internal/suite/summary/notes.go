@@ -67,6 +67,9 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() && r.SkipsForLack() == nil {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
 	}
+	if needs := suite.DescribeNetworkNeeds(r.NeedingNetwork()); needs != "" {
+		add("%s", needs)
+	}
 	doubts := doubtsAbout(r, workDir)
 	for _, doubt := range doubts {
 		notes = append(notes, mayComeFromVmreplay+doubt)

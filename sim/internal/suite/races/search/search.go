@@ -231,6 +231,9 @@ func (s *suiteSearch) referenceRound() planning.SearchRound {
 func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun) {
 	broken := races.FailedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test)))
 	broken.IsolationDoubt = r.IsolationDoubt(test)
+	if slices.Contains(r.NeedingNetwork(), test.Name) {
+		s.NeedingNetwork = append(s.NeedingNetwork, test.Name)
+	}
 	if lack := r.LackOf(test.Test); lack != "" {
 		broken.FollowsLack = true
 		broken.Reason = cmp.Or(broken.Reason, lack) + "; " + r.RemedyFor(test.Test, s.Suite.NoCluster)
