@@ -76,6 +76,8 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			r.Shortcuts = append(r.Shortcuts, e.Shortcut)
 		case e.IsolatedUse != nil:
 			r.IsolatedUses = append(r.IsolatedUses, suite.IsolatedUse{Test: e.Test, At: e.At, Remark: *e.IsolatedUse})
+		case e.Variable != "":
+			r.ReadVariables = append(r.ReadVariables, e.Variable)
 		case e.Refusal != "":
 			r.Ending = suite.Abandoned
 			r.Detail = e.Refusal

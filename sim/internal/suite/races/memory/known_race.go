@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/util/buildid"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
@@ -74,13 +72,4 @@ func (m *SearchMemory) basisOf(r *races.Race) string {
 	fmt.Fprintln(digest, m.Code)
 	_ = json.NewEncoder(digest).Encode(r) // Save reports a race that cannot be encoded
 	return fmt.Sprintf("%x", digest.Sum(nil))
-}
-
-// codeOf digests what runs when a version of vmreplay searches a suite. It returns "" if the binary cannot be read.
-func codeOf(s *suite.BuiltSuite, version string) string {
-	binary, err := buildid.Hash(s.Binary)
-	if err != nil {
-		return ""
-	}
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, version, s.Fakes, binary)))
 }

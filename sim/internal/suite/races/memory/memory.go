@@ -21,14 +21,26 @@ type SearchMemory struct {
 	Tried map[planning.TrialKey]int
 	// Races holds the failures that those searches have seen, the latest first.
 	Races []KnownRace
-	// Code is the codeOf the latest search, and SearchesBeforeCode counts the searches that may have had other code.
+	// Code digests the program of the latest search and its values of Variables, which the suite has read in that search.
+	// SearchesBeforeCode counts the searches that may have had other code or other values.
 	Code               string
+	Variables          []string `json:",omitempty"`
 	SearchesBeforeCode int
+
+	present searchedCode
 }
 
 // New returns the memory of a suite that no search has seen. version is that of vmreplay.
 func New(s *suite.BuiltSuite, version string) *SearchMemory {
-	return &SearchMemory{Tried: map[planning.TrialKey]int{}, Code: codeOf(s, version)}
+	present := codeOf(s, version)
+	return &SearchMemory{Tried: map[planning.TrialKey]int{}, Code: present.digest(nil), present: present}
+}
+
+// NoteVariables takes the variables of the environment that the suite reads without faults. A variable such as a feature gate
+// selects other code, whereas most others differ between any two jobs of a CI system, and must not count.
+func (m *SearchMemory) NoteVariables(names []string) {
+	m.Variables = slices.Compact(slices.Sorted(slices.Values(slices.DeleteFunc(slices.Concat(m.Variables, names), isOfMachine))))
+	m.Code = m.present.digest(m.Variables)
 }
 
 // A Cohort holds the trials that one search has run last, or those that none has run.
@@ -85,8 +97,10 @@ func (m *SearchMemory) include(other *SearchMemory) {
 	m.Searches = max(m.Searches, other.Searches)
 	m.Rounds = max(m.Rounds, other.Rounds)
 	m.SearchesBeforeCode = max(m.SearchesBeforeCode, other.SearchesBeforeCode)
-	if other.Code != m.Code || m.Code == "" {
+	if other.Code != m.present.digest(other.Variables) || m.Code == "" {
 		m.SearchesBeforeCode = max(m.SearchesBeforeCode, other.Searches)
+	} else {
+		m.NoteVariables(other.Variables)
 	}
 	for key, last := range other.Tried {
 		m.Tried[key] = max(m.Tried[key], last)

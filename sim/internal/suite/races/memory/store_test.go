@@ -122,6 +122,24 @@ func TestAKnownRaceKeepsEveryKindOfFaultAndNoCredential(t *testing.T) {
 	racestest.ExpectEqual(t, "the file has the credential", strings.Contains(string(text), "correct-horse"), false)
 }
 
+func TestOnlyAVariableThatTheSuiteReadsCountsAsCode(t *testing.T) {
+	root, s := t.TempDir(), newSuite(t)
+	s.Binary = filepath.Join(s.Module.Dir, "go.mod")
+	search := func(environment ...string) (withCode int) {
+		s.Env = environment
+		st := Open(root, s, "")
+		st.Memory.NoteVariables([]string{"GATE", "TMPDIR"})
+		_, withCode = st.Memory.CountTried([]planning.TrialKey{1})
+		try(t, st, 1)
+		return withCode
+	}
+	search("JOB=1", "TMPDIR=/a")
+	racestest.ExpectEqual(t, "trials that count in another job", search("JOB=2", "TMPDIR=/b"), 1)
+	racestest.ExpectEqual(t, "trials that count once a variable is set", search("GATE=on"), 0)
+	racestest.ExpectEqual(t, "trials that count with the same value", search("GATE=on"), 1)
+	racestest.ExpectEqual(t, "trials that count with another value", search("GATE=off"), 0)
+}
+
 func TestAFullMemoryDropsItsOldestEntries(t *testing.T) {
 	m := New(newSuite(t), "")
 	for key := range maxTrials + 1 {

@@ -26,6 +26,8 @@ type JournalEntry struct {
 	// IsolatedUse is a StartedProgram or a PrivateChange, and needs SearchSettings.IsIsolated. It is written for the first of
 	// them in each test, and has no Test if none was running.
 	IsolatedUse *Remark `json:",omitempty"`
+	// Variable has no Test. It names a variable of the environment at its first read, if SearchSettings.ReportsVariables is set.
+	Variable string `json:",omitempty"`
 	// Refusal says why the binary cannot be simulated. It is then the only entry.
 	Refusal string `json:",omitempty"`
 }
