@@ -14,7 +14,8 @@ type FaultPlan struct {
 	wire.SearchSettings
 	// Goroutines, if not 0, seeds a random order of goroutines.
 	Goroutines uint64
-	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or else see IsStall, IsOfClock and IsOfVersion.
+	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or else see IsStall, IsLateStart,
+	// IsOfClock and IsOfVersion.
 	Faults map[string]fault.Schedule
 	// Rules choose the faults at all other points.
 	Rules map[string]Rule
@@ -41,6 +42,8 @@ type FaultPlan struct {
 	FailsAny bool
 	// KeepsVersionOrder is for a control run. A fault of the resource version then skips to a version that is also greater as text.
 	KeepsVersionOrder bool
+	// KeepsEarlyEvents is for a control run. It sets wire.PlannedStart.KeepsEvents.
+	KeepsEarlyEvents bool
 	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.
 	KeepsPassed, KeepsTrace bool
 	// KeepsPathRequests sets TestRun.PathRequests. It needs KeepsTrace.
@@ -54,11 +57,16 @@ type FaultPlan struct {
 // A Rule returns the fault of an operation that has just been raised, without its Point. It returns the zero value for none.
 type Rule func(*Operation) engine.Fault
 
-// IsError reports whether a fault fails a request or closes a watch, as opposed to making something late.
+// IsError reports whether a fault fails a request or loses events, as opposed to only making something late.
 func IsError(f engine.Fault) bool {
 	_, isLate := f.Effect.(fault.LateReply)
-	return f.Effect != nil && !isLate
+	hasLoss := f.Effect != nil && !isLate
+	return hasLoss || IsLateStart(f)
 }
+
+// IsLateStart reports whether a fault makes a controller start late. Its point is the text of a wire.StartPoint, and its only
+// effect is its Delay.
+func IsLateStart(f engine.Fault) bool { return f.Process() == wire.StartProcess }
 
 // Shows reports whether FaultPlan.Shown selects a test.
 func (p *FaultPlan) Shows(t *TestRun) bool {

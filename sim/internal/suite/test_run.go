@@ -46,6 +46,8 @@ type TestRun struct {
 	Clock []wire.AppliedClockFault
 	// Digits describes the faults of the resource version among those faults.
 	Digits []GainedDigit
+	// LateStart describes the late start among those faults, or is nil.
+	LateStart *wire.AppliedStart
 	// Repetition is 0 unless the test has followed one of FaultPlan.Later. It is then the index there plus 1.
 	Repetition int
 	// Trace is the whole trace of the cluster that the test has used last.

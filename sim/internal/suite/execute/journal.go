@@ -89,6 +89,8 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			addStall(test, *e.Stall, module)
 		case e.Clock != nil:
 			addClockFault(test, *e.Clock, module)
+		case e.LateStart != nil:
+			addLateStart(test, e.LateStart)
 		case e.Summary != nil:
 			addSummary(test, e.Summary, module)
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// searchSettings returns the settings of the test binary, which carries out the stalls and the faults of the clock by itself.
+// searchSettings returns the settings of the test binary, which carries out the stalls, the late start and the faults of the
+// clock by itself.
 func searchSettings(p *suite.FaultPlan) *wire.SearchSettings {
 	s := p.SearchSettings
 	s.Stalls = stallPlansOf(p)
@@ -20,10 +21,23 @@ func searchSettings(p *suite.FaultPlan) *wire.SearchSettings {
 			}
 		}
 	}
+	s.LateStart = lateStartOf(p)
 	for _, later := range p.Later {
 		s.Repeats = append(s.Repeats, stallPlansOf(later))
 	}
 	return &s
+}
+
+// lateStartOf returns nil for a plan without a late start. A run has at most one.
+func lateStartOf(p *suite.FaultPlan) *wire.PlannedStart {
+	for _, test := range slices.Sorted(maps.Keys(p.Faults)) {
+		for _, f := range p.Faults[test] {
+			if point, isLateStart := wire.ParseStartPoint(f.Point); isLateStart {
+				return &wire.PlannedStart{StartPoint: point, Test: test, Delay: f.Delay, KeepsEvents: p.KeepsEarlyEvents}
+			}
+		}
+	}
+	return nil
 }
 
 func stallPlansOf(p *suite.FaultPlan) map[string]wire.StallPlan {
@@ -76,6 +90,17 @@ func addClockFault(t *suite.TestRun, f wire.AppliedClockFault, module suite.Modu
 	}
 	if attempt := t.FailedAttempt; attempt != nil {
 		attempt.Clock = t.Clock
+		attempt.Faults = t.Faults
+	}
+}
+
+func addLateStart(t *suite.TestRun, start *wire.AppliedStart) {
+	if t.LateStart == nil {
+		t.Faults = append(slices.Clip(t.Faults), engine.Fault{Point: start.StartPoint.String(), Delay: start.Delay})
+	}
+	t.LateStart = start
+	if attempt := t.FailedAttempt; attempt != nil {
+		attempt.LateStart = start
 		attempt.Faults = t.Faults
 	}
 }

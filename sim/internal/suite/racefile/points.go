@@ -22,6 +22,9 @@ func checkFault(f engine.Fault) error {
 	if suite.IsOfClock(f) {
 		return checkClockFault(f)
 	}
+	if suite.IsLateStart(f) {
+		return checkLateStart(f)
+	}
 	if write, isOfVersion := suite.WriteAfterDigit(f); isOfVersion && f == suite.DigitBefore(write) {
 		return nil // its own field has checked it
 	}

@@ -63,6 +63,9 @@ func (r *Row) Fault() string {
 	if r.Stall != nil {
 		return "is held for " + r.Stall.Delay.String()
 	}
+	if r.Point.Process == wire.StartProcess {
+		return "starts " + r.Test.LateStart.Delay.String() + " late, and meets the objects only in its initial list"
+	}
 	if r.Operation == nil {
 		return ""
 	}
@@ -82,7 +85,7 @@ func (r *Row) Stack() []wire.StackLine {
 
 // isLocal reports whether the row never reaches the API server.
 func (r *Row) isLocal() bool {
-	isInBinary := r.Point.Process == wire.StallProcess || r.Point.Process == wire.ClockProcess
+	isInBinary := slices.Contains([]string{wire.StallProcess, wire.ClockProcess, wire.StartProcess}, r.Point.Process)
 	return isInBinary || slices.Contains([]string{suite.VerbRead, suite.VerbGainsDigit, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
 }
 
@@ -163,7 +166,7 @@ func (c *collector) addTest(t *suite.TestRun, end time.Duration) {
 		}
 		c.rows, c.unplaced[key] = append(c.rows, row), append(c.unplaced[key], row)
 	}
-	c.rows = slices.Concat(c.rows, stallRows(t, end), clockRows(t), digitRows(t), accessRows(t, end))
+	c.rows = slices.Concat(c.rows, stallRows(t, end), clockRows(t), digitRows(t), lateStartRows(t, end), accessRows(t, end))
 	if t.Failure != nil {
 		boundary(verbEnd, end, wire.Failed)
 	} else if t.State != wire.Running {

@@ -25,8 +25,8 @@
 //
 // These rules keep the search from raising false alarms:
 //
-//   - BeforeSuite, AfterSuite, envtest's own requests, discovery and Leases get no fault. Only a goroutine that the set-up
-//     starts at its very end may start late.
+//   - BeforeSuite, AfterSuite, envtest's own requests, discovery and Leases get no fault. Only a controller, or a
+//     goroutine that the set-up starts at its very end, may start late.
 //   - Only a write within a reconcile from a work queue can fail. The test's requests never do, even if the test calls Reconcile.
 //   - A delay is 300 ms, or slightly more than the test's polling interval, and at most about 30% of the test's shortest
 //     Eventually. Between two writes of the test, the delays add up to less than two thirds of that limit. A test that does

@@ -41,6 +41,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *queues.LoopWatch) {
 	h.origins = &origins{actors: stacks.ActorCache{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
 	warming := installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.GoTest()}) })
 	h.stalls = stalls.Install(h.scopes, h.journal, s, warming)
+	l.OnNewQueue = h.stalls.NewQueue
 	installParallel(h, s)
 	installMapOrder(h.journal, s.MapOrder)
 	h.queues = queues.NewStateRecorder(h.journal.Elapsed)

@@ -53,6 +53,7 @@ var realFixtures = []realFixture{
 	{folder: "testdata/hostiletext", leftOut: map[string]string{"TestText": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
 	{folder: "testdata/latectx", leftOut: map[string]string{"TestLateContext": "it has a race, which the scheduler of stock Go decides at random"}},
+	{folder: "testdata/latestarts", env: []string{"FIXED=1"}},
 	{
 		folder: "testdata/lookalikes", args: []string{"-ginkgo.label-filter=sound || advice"},
 		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},

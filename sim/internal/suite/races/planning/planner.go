@@ -54,6 +54,9 @@ type SearchRound struct {
 	IsRest bool
 	// IsNarrowed reports that the round leaves out the tests in which it has nothing to vary.
 	IsNarrowed bool
+	// MayBlockSetUp reports that the round holds something that the suite's set-up may wait for. If the round's fault does
+	// not reach its test, that fault is impossible in this suite, and no failure of the round counts.
+	MayBlockSetUp bool
 	// IsKnown reports that the round replays a failure of an earlier search.
 	IsKnown bool
 	// WasStuck reports that an earlier part of the round had no verdict.

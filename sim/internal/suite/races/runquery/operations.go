@@ -149,6 +149,9 @@ func DelaysAWrite(t *suite.TestRun) bool {
 // QuietSince returns the time at which the last fault of the controllers and the last write of the test were over.
 func QuietSince(t *suite.TestRun) time.Duration {
 	since := t.Start
+	if t.LateStart != nil {
+		since = t.LateStart.At
+	}
 	for _, o := range t.Operations {
 		if o.ByTest() && ChangesState(o) {
 			since = max(since, o.At)

@@ -331,6 +331,10 @@ func dependsOnChance(test *suite.TestRun) bool {
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.SuiteResult) {
+	if hasBlockedSetUp(of, r) {
+		s.dismissTrials(of)
+		return
+	}
 	analysePanics(t, s, noteAdvice(s, of, r), r)
 	if !r.HasVerdict() {
 		s.noteStuck(&of, r)

@@ -12,10 +12,10 @@ const theTest = "the test"
 // SyncName returns the name of the points at a place, such as "lock in Queue.Get from Controller.work". The second function is
 // the nearest other one in the user's module.
 func SyncName(p *wire.SyncPlace) string {
-	function := declaredFunction(p.Site)
+	function := DeclaredFunction(p.Site)
 	name := string(p.Verb) + " in " + function
 	for _, line := range p.Stack {
-		if caller := declaredFunction(line); caller != function {
+		if caller := DeclaredFunction(line); caller != function {
 			return name + " from " + caller
 		}
 	}
@@ -24,11 +24,11 @@ func SyncName(p *wire.SyncPlace) string {
 
 var punctuation = strings.NewReplacer("[...]", "", "(", "", "*", "", ")", "")
 
-// declaredFunction returns the name of the declared function that contains a line.
+// DeclaredFunction returns the name of the declared function that contains a line.
 //
 // The compiler numbers function literals, and names them after each function into which it has inlined their parent:
 // "Start.(*Queue).Run.func2.1". Only the last declared name is the same after an edit, or with -race.
-func declaredFunction(line wire.StackLine) string {
+func DeclaredFunction(line wire.StackLine) string {
 	plain := punctuation.Replace(line.Function)
 	var declared []string
 	isLiteral := false

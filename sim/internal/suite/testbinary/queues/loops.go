@@ -56,6 +56,8 @@ type LoopWatch struct {
 	// states and note are nil in a plain run, which records nothing.
 	states *StateRecorder
 	note   func(queue, op, key, text string)
+	// OnNewQueue, if set, gets the name of each queue, on the goroutine that creates the queue.
+	OnNewQueue func(name string)
 }
 
 // A queue is what is known about one work queue.
@@ -117,6 +119,9 @@ func (l *LoopWatch) ReconciledKey() (queue string, key any, isWorker bool) {
 // queueHook returns the hook of one type of queue. textOfGet tells the history of a key whether a get cancels a delayed add.
 func (l *LoopWatch) queueHook(textOfGet string) queueHook {
 	return func(name string) func(string, any, time.Duration) {
+		if l.OnNewQueue != nil {
+			patched.AsSimulator(func() { l.OnNewQueue(name) })
+		}
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
 		record := newQueueRecord(name, textOfGet == protocol.GetByPriority)
 		return func(op string, key any, delay time.Duration) {

@@ -24,6 +24,8 @@ type place struct {
 	// electsLeader reports that the goroutine acquires or renews a Lease. A search never chooses such a place for a stall: a
 	// manager that loses its Lease stops on purpose, and only a real cluster would start it again.
 	electsLeader bool
+	// starts is the listener that begins here, and serves the one whose events are processed here. Both are usually empty.
+	starts, serves wire.Listener
 }
 
 // places finds the place of the calling goroutine's operation.
@@ -138,13 +140,17 @@ func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
 		p.Creator = stacks.LineOfFrame(stacks.FramesOf([]uintptr{pc})[0])
 	}
 	p.electsLeader = slices.ContainsFunc(stack, runsElection)
+	if use.verb == wire.SyncLock {
+		p.starts = listenerStartedBy(stack)
+	}
+	p.serves = listenerServedBy(stack)
 	p.Line = countedLine(stack, own)
 	p.IsForeign = !p.IsOwn && !inFramework(stack[0]) && p.Line != p.Site
 	p.Name = naming.SyncName(&p.SyncPlace)
 	if use.isLeftover {
 		p.Name += " " + naming.Leftover
 	}
-	p.key = fmt.Sprint(p.Name, p.Site, p.Creator, own[:min(len(own), maxPlaceFrames)], own[max(len(own)-1, 0):])
+	p.key = fmt.Sprint(p.Name, p.starts, p.serves, p.Site, p.Creator, own[:min(len(own), maxPlaceFrames)], own[max(len(own)-1, 0):])
 	if all.byKey[p.key] == nil {
 		p.id = len(all.byKey)
 		all.byKey[p.key] = p

@@ -1,5 +1,5 @@
-// Package stalls surveys where the goroutines of a test synchronize and read the clock, and carries out the stalls and the
-// faults of the clock that a search has planned.
+// Package stalls surveys where the goroutines of a test synchronize and read the clock, and carries out the stalls, the
+// late starts and the faults of the clock that a search has planned.
 package stalls
 
 import (
@@ -35,7 +35,7 @@ var verbsOfOperations = [...]wire.SyncVerb{
 }
 
 // A StallObserver observes how the goroutines of tests synchronize, and holds those that wire.SearchSettings.Stalls names.
-// Observing alone does not change a run. Begin, End and HoldsGoroutine do nothing on a nil *StallObserver.
+// Observing alone does not change a run. Its exported methods do nothing on a nil *StallObserver.
 type StallObserver struct {
 	settings *wire.SearchSettings
 	scopes   *testscope.TestScopes
@@ -47,6 +47,7 @@ type StallObserver struct {
 	lastSelect visit
 	held       heldGoroutines
 	setUp      setUpStarts
+	listeners  *lateStarts
 	// heldUntil is the end of the latest stall.
 	heldUntil time.Duration
 	// helped holds the goroutines of tests whose last go statement was in a library, as in wait.Poll.
@@ -57,12 +58,13 @@ type StallObserver struct {
 
 // Install returns nil for a run that neither surveys nor stalls, which then pays nothing.
 func Install(tests *testscope.TestScopes, entries *journal.JournalFile, settings *wire.SearchSettings, warmUp WarmUpTimes) *StallObserver {
-	if !settings.SurveysStalls && len(settings.Stalls) == 0 && len(settings.Repeats) == 0 {
+	if !settings.SurveysStalls && len(settings.Stalls) == 0 && len(settings.Repeats) == 0 && settings.LateStart == nil {
 		return nil
 	}
 	s := &StallObserver{settings: settings, scopes: tests, journal: entries, places: newPlaces(), helped: map[uint64]bool{}}
 	s.held.journal = entries
 	s.setUp = setUpStarts{warmUp: warmUp, counts: map[string]int{}}
+	s.listeners = newLateStarts(tests, entries, settings.LateStart)
 	onSync = s.synchronize
 	onTimer = s.setTimer
 	onClock = s.readClock
@@ -74,6 +76,7 @@ func (s *StallObserver) Begin(test *testscope.StartedTest) (clockAhead time.Dura
 	if s == nil || test.Kind == wire.SuiteNode {
 		return 0
 	}
+	s.listeners.begin(test)
 	setUpStarts := s.takeSetUpStarts(test)
 	plan, isPlanned := s.settings.StallsIn(test.Name, test.EarlierStarts)
 	if !isPlanned && !s.settings.SurveysStalls {
@@ -110,11 +113,18 @@ func (s *StallObserver) recordOf(test *testscope.StartedTest) *syncRecord {
 
 // End reports a test, which may be nil, at its end or at its first failure. The test gets no further stalls.
 func (s *StallObserver) End(test *testscope.StartedTest) {
+	if s == nil {
+		return
+	}
+	s.listeners.end(test)
 	record := s.recordOf(test)
 	if record == nil {
 		return
 	}
 	summary := record.summary(s.journal.Start)
+	if s.settings.SurveysStalls {
+		summary.Starts = s.listeners.latest()
+	}
 	summary.IsParallel = test.IsParallel
 	s.journal.Write(wire.JournalEntry{Test: test.Test, Summary: summary})
 	s.records[test.Index] = nil
@@ -130,6 +140,7 @@ func (s *StallObserver) synchronize(operation syncOperation, object unsafe.Point
 	if verb == wire.SyncResume && len(s.setUp.starts) > 0 {
 		s.resumeInSetUp()
 	}
+	s.observeListeners(verb)
 	test := s.scopes.Current()
 	record := s.recordOf(test)
 	if record == nil {
@@ -168,6 +179,25 @@ func (s *StallObserver) synchronize(operation syncOperation, object unsafe.Point
 	s.held.add(test.Test, v, delay, object)
 	s.heldUntil = max(s.heldUntil, v.at+delay)
 	return delay
+}
+
+// observeListeners blocks while the calling goroutine belongs to a listener that is late.
+func (s *StallObserver) observeListeners(verb wire.SyncVerb) {
+	mayStart := verb == wire.SyncLock && s.settings.SurveysStalls
+	mayBeLate := verb != selectCase && s.listeners.mayHold()
+	if !mayStart && !mayBeLate {
+		return
+	}
+	if p := s.places.current(verb, s.scopes.IsLeftover()); p != nil {
+		s.listeners.observe(p)
+	}
+}
+
+// NewQueue takes the name of a work queue that the calling goroutine creates.
+func (s *StallObserver) NewQueue(name string) {
+	if s != nil {
+		s.listeners.nameController(name)
+	}
 }
 
 // HoldsGoroutine reports whether a stall is in progress.

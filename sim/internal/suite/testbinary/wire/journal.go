@@ -18,6 +18,8 @@ type JournalEntry struct {
 	Summary *SyncSummary  `json:",omitempty"`
 	// Clock is written when a fault of the clock first has an effect, and again whenever it gets one of its readings.
 	Clock *AppliedClockFault `json:",omitempty"`
+	// LateStart is written when a listener is first held within its test, and again when it gets its name.
+	LateStart *AppliedStart `json:",omitempty"`
 	// MapLoop has no Test. It is written once for each loop, if FixedMapOrder.All is set.
 	MapLoop *MapLoop `json:",omitempty"`
 	// Plan and Shortcut have no Test. A Shortcut is written when the run first takes it.

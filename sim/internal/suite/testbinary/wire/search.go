@@ -24,6 +24,8 @@ type SearchSettings struct {
 	Parallel int `json:",omitempty"`
 	// SetUpStalls repeats those among Stalls that precede their tests: see InSetUp.
 	SetUpStalls []PlannedStall `json:",omitempty"`
+	// LateStart, if set, holds one listener. Package execute sets it.
+	LateStart *PlannedStart `json:",omitempty"`
 	// Skipped names Go tests and specs that do not run, whatever selects them.
 	Skipped []string `json:",omitempty"`
 	// Timeout, if not 0, is the time without the start or end of any test after which the running tests fail as hung.

@@ -188,6 +188,8 @@ type SyncSummary struct {
 	Places []SurveyedPlace `json:",omitempty"`
 	// Readings is set only for SurveysStalls too. It has the first two readings of the clock at each place, and the last.
 	Readings []SurveyedReading `json:",omitempty"`
+	// Starts is set only for SurveysStalls too. It has the last start so far of each listener, also outside the test.
+	Starts []ListenerStart `json:",omitempty"`
 	// Points counts the operations, as a measure of the test's cost.
 	Points int
 	// IsParallel reports that the test, or one around it, has called Parallel.

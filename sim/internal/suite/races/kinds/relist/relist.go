@@ -68,8 +68,7 @@ func (RelistKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 // Describe implements kinds.FaultKind. The kind for requests describes every fault at a watch event.
 func (RelistKind) Describe(*suite.TestRun, bool) []string { return nil }
 
-// Explain implements kinds.FaultKind. No line shows a lost event, so the cause is the write that the controller then omits,
-// or else the assertion.
+// Explain implements kinds.FaultKind.
 func (RelistKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis.ControlVerdict) {
 	all := a.Operations()
 	event := runquery.First(all, func(o *suite.Operation) bool { return isRelist(o.Fault) })
@@ -80,12 +79,17 @@ func (RelistKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis
 	lost := a.SidesOf(event)[0]
 	lost.Text = "a relist replaces the event that " + runquery.ObjectOf(event) + " is " + strings.ToLower(event.Point.Detail)
 	r.Sides = []races.RaceSide{lost, races.FailedAssertion(r)}
+	BlameLostEvent(a, r, event.Point.Kind)
+}
 
-	blamed := races.BlamedCode{Lines: []wire.StackLine{a.Failing.Failure.Place}, IsController: true, Detail: "relist of " + event.Point.Kind}
+// BlameLostEvent sets the cause and the ID of a race in which a controller has lost an event of some kind. No line shows a
+// lost event, so the cause is the write that the controller then omits, or else the assertion.
+func BlameLostEvent(a *analysis.FailureAnalysis, r *races.Race, kind string) {
+	blamed := races.BlamedCode{Lines: []wire.StackLine{a.Failing.Failure.Place}, IsController: true, Detail: "relist of " + kind}
 	failing, passing := a.ScenarioIn(a.Result), a.ScenarioIn(a.Run(a.Plain(a.Schedule)))
 	if omitted := runquery.OmittedWrite(failing, passing); omitted != nil {
 		blamed.Lines = suite.LineAndCaller(omitted.Stack)
-		r.Evidence = append(r.Evidence, "only in a passing run, "+runquery.SideOf(all, omitted).String())
+		r.Evidence = append(r.Evidence, "only in a passing run, "+runquery.SideOf(failing.Operations, omitted).String())
 	}
 	r.Cause = blamed.Lines[0]
 	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)

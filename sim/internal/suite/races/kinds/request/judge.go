@@ -53,7 +53,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 		return disturbed
 	}
 	if a.FailsAgain(passing) && a.Seen.IsNarrowed {
-		return analysis.ControlVerdict{Excuse: "it builds on a test that the search has left out, because that test has nothing to vary"}
+		return analysis.ControlVerdict{Excuse: "it builds on a test that its schedule has left out"}
 	}
 	if a.FailsAgain(passing) {
 		return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{"it needs no delay, and passes in another order of the tests"}}
