@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
@@ -244,19 +246,68 @@ func Fields(c engine.Change) []string {
 	var secrets secretdata.Hider
 	before := secrets.Content(c.Ref, c.Before)
 	after := secrets.Content(c.Ref, c.After)
+	return changedFields("", delta.ValuePair{Before: before, After: after})
+}
+
+// changedFields describes how two values differ. item names the item of a list that they are, or is "" for whole objects.
+func changedFields(item string, whole delta.ValuePair) (lines []string) {
 	isEntered := func(d delta.ValuePair) bool {
 		hasMaps := d.HasMapsOrNothing() && d.HasFields()
-		return hasMaps || d.HasListsOfOneLength()
+		hasSameItems := d.HasListsOfOneLength() && movedItems(d) == nil
+		return hasMaps || hasSameItems
 	}
-	var out []string
-	whole := delta.ValuePair{Before: before, After: after}
 	for _, d := range whole.Split(isEntered) {
-		if !d.IsBookkeeping() {
-			old, now := clipBoth(value(d.Before), value(d.After))
-			out = append(out, fmt.Sprintf("%s: %s -> %s", fieldName(d.Path), old, now))
+		name := strings.TrimPrefix(item+"."+fieldName(d.Path), ".")
+		switch moved := movedItems(d); {
+		case d.IsBookkeeping():
+		case moved != nil:
+			lines = append(lines, changedItems(name, moved)...)
+		default:
+			lines = append(lines, changedValue(name, d))
 		}
 	}
-	return out
+	return lines
+}
+
+func changedValue(name string, d delta.ValuePair) string {
+	old, now := clipBoth(value(d.Before), value(d.After))
+	return fmt.Sprintf("%s: %s -> %s", name, old, now)
+}
+
+// movedItems pairs the items of two lists by name, if they have names and those differ by position. Otherwise it returns nil.
+// A comparison by position would show one taint that replaces another as a change of a key.
+func movedItems(d delta.ValuePair) map[string]delta.ValuePair {
+	before, _ := d.Before.([]any)
+	after, _ := d.After.([]any)
+	oldNames := state.ItemNames("", before)
+	newNames := state.ItemNames("", after)
+	if len(oldNames) == 0 || len(newNames) == 0 || slices.Equal(oldNames, newNames) {
+		return nil
+	}
+	items := map[string]delta.ValuePair{}
+	for i, name := range oldNames {
+		items[name] = delta.ValuePair{Before: before[i]}
+	}
+	for i, name := range newNames {
+		items[name] = delta.ValuePair{Before: items[name].Before, After: after[i]}
+	}
+	return items
+}
+
+// changedItems takes a result of movedItems. An item that comes or goes has one line.
+func changedItems(list string, items map[string]delta.ValuePair) (lines []string) {
+	for _, key := range slices.Sorted(maps.Keys(items)) {
+		name := list + "[" + key + "]"
+		if item := items[key]; item.HasMaps() {
+			lines = append(lines, changedFields(name, item)...)
+		} else {
+			lines = append(lines, changedValue(name, item))
+		}
+	}
+	if lines == nil {
+		return []string{list + ": the same items in another order"}
+	}
+	return lines
 }
 
 // fieldName quotes the keys that could be taken for paths, as in metadata.labels."example.com/tier".

@@ -147,6 +147,14 @@ func TestFields(t *testing.T) {
 			"long texts that differ at the end", map[string]any{"m": strings.Repeat("é", 80) + "a"}, map[string]any{"m": strings.Repeat("é", 80) + "b"},
 			[]string{"m: …" + strings.Repeat("é", 20) + "a -> …" + strings.Repeat("é", 20) + "b"},
 		},
+		{
+			"an item that replaces another", map[string]any{"l": []any{map[string]any{"key": "a"}}}, map[string]any{"l": []any{map[string]any{"key": "b"}}},
+			[]string{`l[a]: {"key":"a"} -> none`, `l[b]: none -> {"key":"b"}`},
+		},
+		{
+			"an item that moves and changes", map[string]any{"l": []any{map[string]any{"key": "a"}, map[string]any{"key": "b"}}},
+			map[string]any{"l": []any{map[string]any{"key": "b", "value": "1"}, map[string]any{"key": "a"}}}, []string{"l[b].value: none -> 1"},
+		},
 		{"a longer list", map[string]any{"l": []any{"a"}}, map[string]any{"l": []any{"a", "b"}}, []string{`l: ["a"] -> ["a","b"]`}},
 	}
 	for _, test := range tests {
