@@ -15,6 +15,8 @@ import (
 type RaceDetails struct {
 	// Class is "controller", "test" or "undecided". Cause.Check has it in words.
 	Class string `json:"class"`
+	// DecidedBy names the rule that has given the class in a search. The names may change between releases.
+	DecidedBy string `json:"decidedBy,omitempty"`
 	// Label, if set, replaces those words, as for code that is no controller.
 	Label string `json:"label,omitempty"`
 	// Test is the name of the Go test, or the full text of the spec, that fails at FailsAt.

@@ -41,6 +41,8 @@ type SuiteCollector struct {
 	Built  *suite.BuiltSuite
 	kept   []*racefile.RaceFile
 	report *finding.Report
+	// foundIDs holds the IDs that the races of the search have.
+	foundIDs []string
 	// withDetector is a build of the same tests with -race, or nil.
 	withDetector *suite.BuiltSuite
 	// SavesReplayed is set if the command writes the finding that it replays, so no note needs to suggest --save.
@@ -110,15 +112,16 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	l.add(f, failingRun{l.Built, r})
 }
 
-// underSavedID returns a race with the ID of its saved file, if that file has one of the race's other IDs.
+// underSavedID returns a race with the ID of its saved file, if that file has one of the race's other IDs. Of several races
+// that one file matches, the race that has that ID already keeps it, or else the first takes it.
 func (l *SuiteCollector) underSavedID(r *races.Race) *races.Race {
 	i := slices.IndexFunc(l.kept, func(f *racefile.RaceFile) bool { return r.HasID(f.Race.ID, f.Race.Test.Name) })
-	if i < 0 || l.fileOf(r.ID) != nil {
+	if i < 0 || l.fileOf(r.ID) != nil || slices.Contains(l.foundIDs, l.kept[i].Race.ID) {
 		return r
 	}
+	l.foundIDs = append(l.foundIDs, l.kept[i].Race.ID)
 	saved := *r
-	saved.ID = l.kept[i].Race.ID
-	saved.OtherIDs = races.OtherIDs{Former: r.ID, Alias: r.OtherIDs.Alias}
+	saved.Supersede(l.kept[i].Race.ID, races.OtherIDs{})
 	return &saved
 }
 
@@ -142,8 +145,10 @@ func (l *SuiteCollector) save(f *racefile.RaceFile) string {
 }
 
 func (l *SuiteCollector) add(f *finding.Finding, run failingRun) {
-	if file := l.fileOf(f.ID); file != nil && file.Accepted != "" {
-		f.Known = &finding.Known{ID: f.ID, Scenario: l.report.Scenario, Reason: file.Accepted, Budget: 1, Depth: 1}
+	for _, id := range append([]string{f.ID}, run.race.OtherIDs.Superseded...) {
+		if file := l.fileOf(id); file != nil && file.Accepted != "" && f.Known == nil {
+			f.Known = &finding.Known{ID: id, Scenario: l.report.Scenario, Reason: file.Accepted, Budget: 1, Depth: 1}
+		}
 	}
 	f.Attach(run)
 	l.report.Findings = append(l.report.Findings, *f)

@@ -48,14 +48,6 @@ func CoverageOf(reports ...*finding.Report) (c Coverage) {
 	return c
 }
 
-// PlannedTrials counts the trials of all kinds.
-func PlannedTrials(s *finding.SuiteDetails) int { return s.Trials + s.StallTrials + s.ClockTrials }
-
-// triedTrials counts the trials that the search itself has run.
-func triedTrials(s *finding.SuiteDetails) int {
-	return min(s.Tried, s.Trials) + min(s.StallsTried, s.StallTrials) + min(s.ClocksTried, s.ClockTrials)
-}
-
 func (c *Coverage) add(r *finding.Report) {
 	s := r.Suite
 	planned := PlannedTrials(s)

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -49,8 +51,9 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 	f := finding.New(e)
 	f.Runs = max(r.Runs, 1)
 	f.First = r.First
-	// Each entry of that list needs a delay or an effect, so only the story and the file have the faults of the resource version.
-	f.Schedule = append(f.Schedule, slices.DeleteFunc(r.Schedule.Faults(), suite.IsOfVersion)...)
+	// Each entry of that list needs a delay or an effect, so only the trigger and the file have the faults without either.
+	isBare := func(f engine.Fault) bool { return f.Delay == 0 && f.Effect == nil }
+	f.Schedule = append(f.Schedule, slices.DeleteFunc(r.Schedule.Faults(), isBare)...)
 	for _, place := range stated.Code {
 		if len(place.At) > 1 {
 			f.Why = append(f.Why, place.What+" at "+strings.Join(place.At, ", called at "))
@@ -63,6 +66,8 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 	if former := r.OtherIDs.Former; former != "" {
 		f.FormerIDs = append(f.FormerIDs, former)
 	}
+	f.FormerIDs = append(f.FormerIDs, r.OtherIDs.Superseded...)
+	f.Race.DecidedBy = r.DecidedBy
 	f.Race.Rule = string(r.Verdict.Rule)
 	if label := r.ClassText(); label != r.Class.Text() {
 		f.Race.Label = label
@@ -101,23 +106,6 @@ func Report(found *races.SuiteReport, name, command string) *finding.Report {
 		r.Findings = append(r.Findings, *f)
 	}
 	return r
-}
-
-// countTrials fills the report's counts. Stalls and the clock have fields of their own, and all other kinds share one.
-func countTrials(s *finding.SuiteDetails, all map[races.KindName]races.TrialCount) {
-	for kind, count := range all {
-		switch kind {
-		case races.OfStalls:
-			s.StallTrials = count.Planned
-			s.StallsTried = count.Tried
-		case races.OfClock:
-			s.ClockTrials = count.Planned
-			s.ClocksTried = count.Tried
-		default:
-			s.Trials += count.Planned
-			s.Tried += count.Tried
-		}
-	}
 }
 
 func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
@@ -159,19 +147,22 @@ func Announcement(r *races.Race) string {
 // maxTitle is how many characters of a test's name fit on one line with the class and the ID of a finding.
 const maxTitle = 50
 
-// shortName returns the end of a long name, because the name of a spec or subtest begins with those of its containers. It keeps
-// a short first word too, which is all that tells the specs of a scaffold apart.
+// shortName leaves out the middle of a long name. The start names the test or the outermost container, and the end the spec or subtest.
 func shortName(name string) string {
 	letters := []rune(strings.Join(strings.Fields(name), " "))
 	if len(letters) <= maxTitle {
 		return string(letters)
 	}
-	start := letters[:slices.Index(letters[:maxTitle/2], ' ')+1]
-	end := string(letters[len(letters)-maxTitle+len(start)+1:])
-	if gap := strings.IndexAny(end, " /"); gap >= 0 && gap < len(end)/2 {
+	const gaps = " /_"
+	start := string(letters[:maxTitle/2])
+	if gap := strings.LastIndexAny(start, gaps); gap > len(start)/3 {
+		start = start[:gap+1]
+	}
+	end := string(letters[len(letters)-maxTitle+utf8.RuneCountInString(start)+1:])
+	if gap := strings.IndexAny(end, gaps); gap >= 0 && gap < len(end)/2 {
 		end = end[gap:]
 	}
-	return string(start) + "…" + end
+	return start + "…" + end
 }
 
 // TitleOf returns the title of a finding.
@@ -253,21 +244,3 @@ func Gist(text string, limit int) string {
 
 // WhyUnvaried explains races.SuiteReport.Unvaried.
 const WhyUnvaried = "no request, no second goroutine, no reading of the clock and no random choice"
-
-// DescribeTrials says how many of the planned faults of each type have run, or returns "" if there are none.
-func DescribeTrials(s *finding.SuiteDetails) string {
-	var parts []string
-	if s.Trials > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", s.Tried, render.Plural(s.Trials, "request fault")))
-	}
-	if s.StallTrials > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", s.StallsTried, render.Plural(s.StallTrials, "stall")))
-	}
-	if s.ClockTrials > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", s.ClocksTried, render.Plural(s.ClockTrials, "clock fault")))
-	}
-	if last := len(parts) - 1; last > 0 {
-		parts[last] = "and " + parts[last]
-	}
-	return strings.Join(parts, ", ")
-}

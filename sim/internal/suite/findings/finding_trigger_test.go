@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func TestEarlierTestsDoNotDisplaceTheFault(t *testing.T) {
@@ -22,9 +23,12 @@ func TestEarlierTestsDoNotDisplaceTheFault(t *testing.T) {
 }
 
 func TestATitleHasBothEndsOfALongName(t *testing.T) {
-	var race races.Race
-	race.Test.Name = "The reconciler of restores in a namespace with a quota should delete the claim"
-	if got, want := TitleOf(&race), `"The … with a quota should delete the claim" fails`; got != want {
-		t.Errorf("got %s, want %s", got, want)
+	for name, want := range map[string]string{
+		"The reconciler of restores in a namespace with a quota should delete the claim":         `"The reconciler of … quota should delete the claim" fails`,
+		"TestConfigSecretChanges/with_different_config_secret_data,_the_hash_annotation_changes": `"TestConfigSecretChanges/…_hash_annotation_changes" fails`,
+	} {
+		if got := TitleOf(&races.Race{Test: wire.Test{Name: name}}); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }

@@ -220,3 +220,25 @@ func TestAcceptanceStaysWithItsSpec(t *testing.T) {
 		t.Errorf("want the entry of an earlier release to hold, got %+v", out.Verdict.Objections())
 	}
 }
+
+func TestAStoredIDAcceptsEachRaceThatSharedIt(t *testing.T) {
+	stored := newRace("aaaaaaaa", races.ControllerBug)
+	found := races.SuiteReport{Rounds: 2}
+	for _, id := range []string{"bbbbbbbb", "cccccccc"} {
+		r := newRace(stored.ID, races.ControllerBug)
+		r.Test.Name = "Test" + id
+		r.Supersede(id, races.OtherIDs{})
+		found.Races = append(found.Races, r)
+	}
+	l := collectorIn(newModule(t), "till", &Judging{})
+	l.kept = []*racefile.RaceFile{{Race: *stored, Accepted: "for now"}}
+	for name, out := range map[string]*SearchOutcome{
+		"a baseline":   searched(t, Judging{Baseline: []finding.Known{{ID: stored.ID}}}, found),
+		"a saved file": Conclude(t.Context(), l.Judging, []*SuiteCollector{addSearch(l, found)}),
+	} {
+		all := out.Reports[0].Findings
+		if !out.Verdict.Passed() || len(all) != 2 || all[0].ID == all[1].ID {
+			t.Errorf("%s: want two accepted findings with their own IDs, got %+v", name, all)
+		}
+	}
+}

@@ -137,6 +137,9 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	}
 	// The findings come last, because a full cache drops its oldest entries.
 	for _, race := range found.Races {
+		l.foundIDs = append(l.foundIDs, race.ID)
+	}
+	for _, race := range found.Races {
 		l.addRace(race)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"go/scanner"
 	"go/token"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -70,6 +71,11 @@ func BlameFor(o *suite.Operation) BlamedCode {
 	return BlamedCode{Lines: suite.LineAndCaller(o.Stack)}
 }
 
+// BlameForDuplicate blames the create of one object too many, whichever fault has led to it.
+func BlameForDuplicate(create *suite.Operation) BlamedCode {
+	return BlamedCode{Lines: suite.LineAndCaller(create.Stack), IsController: true, Detail: "duplicate"}
+}
+
 // BlameInTest blames the innermost line of a test's stack, or the helper that holds that line.
 func BlameInTest(stack []wire.StackLine) BlamedCode {
 	b := BlamedCode{Lines: stack[:min(len(stack), 1)]}
@@ -90,6 +96,16 @@ type OtherIDs struct {
 	Former string
 	// Alias is the ID that the race has once another spec gains an equal line, or once no other spec has one.
 	Alias string
+	// Superseded holds the IDs that earlier releases gave the race in any test, and that other mistakes may have shared with it.
+	Superseded []string
+}
+
+// Supersede gives a race a more precise ID, with the others that Identify returns. All its earlier IDs still match.
+func (r *Race) Supersede(id string, others OtherIDs) {
+	earlier := slices.Concat(r.OtherIDs.Superseded, others.Superseded, []string{r.ID})
+	slices.Sort(earlier)
+	r.OtherIDs.Superseded = slices.DeleteFunc(slices.Compact(earlier), func(other string) bool { return other == id })
+	r.ID = id
 }
 
 // HasID reports whether an ID that was stored for a failure of some test names the race. A race at an equal line of another
@@ -100,11 +116,24 @@ func (r *Race) HasID(id, test string) bool {
 	if failsTest && isOtherID {
 		return true
 	}
-	return id == r.ID
+	return id == r.ID || slices.Contains(r.OtherIDs.Superseded, id)
 }
 
 // Identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
+//
+// The suites of several packages may reach one line, and fail there for different reasons. So the ID also digests the suite's
+// package, unless the outermost blamed line is in that package.
 func Identify(s *suite.BuiltSuite, r *Race, b BlamedCode) (id string, others OtherIDs) {
+	id, others = identifyLines(s, r, b)
+	file := b.Lines[len(b.Lines)-1].File
+	if file == "" || path.Dir(file) == path.Clean(s.Package()) {
+		return id, others
+	}
+	others.Superseded = []string{id}
+	return ids.OfMistake("suite", s.Package(), id), others
+}
+
+func identifyLines(s *suite.BuiltSuite, r *Race, b BlamedCode) (id string, others OtherIDs) {
 	class := "suite race"
 	if b.IsController {
 		class = "suite bug"

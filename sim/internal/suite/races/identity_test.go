@@ -57,3 +57,20 @@ func TestAStoredIDStaysWithItsSpec(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSuitesOfTwoPackagesShareNoID(t *testing.T) {
+	module := suite.Module{Dir: t.TempDir()}
+	blamed := BlamedCode{Lines: []wire.StackLine{{File: "controller/patch.go", Line: 1}}}
+	foundIn := func(pkg string) *Race {
+		r := &Race{}
+		r.ID, r.OtherIDs = Identify(&suite.BuiltSuite{Module: module, Dir: filepath.Join(module.Dir, pkg)}, r, blamed)
+		return r
+	}
+	own, health, root := foundIn("controller"), foundIn("controller/health"), foundIn(".")
+	if own.ID == health.ID || own.ID == root.ID || health.ID == root.ID {
+		t.Errorf("want three IDs, got %s, %s and %s", own.ID, health.ID, root.ID)
+	}
+	if own.OtherIDs.Superseded != nil || !health.HasID(own.ID, "any test") {
+		t.Errorf("want the released ID in the line's own package, and a match in another, got %+v and %+v", own.OtherIDs, health.OtherIDs)
+	}
+}

@@ -90,6 +90,8 @@ type Race struct {
 	// OtherIDs is empty for a race that was read from a file.
 	OtherIDs OtherIDs
 	Class    RaceClass
+	// DecidedBy names the rule that has given the class. It is empty for a race that was read from a file, or that needs no rule.
+	DecidedBy string
 	// Test fails with Failure under Schedule.
 	Test     wire.Test
 	Failure  wire.FailedAssertion

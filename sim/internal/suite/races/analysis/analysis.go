@@ -22,6 +22,8 @@ type FailureAnalysis struct {
 	smallestFailure
 	// known holds the runs so far.
 	known map[runKey]*suite.SuiteResult
+	// answers holds the results of Once.
+	answers map[any]any
 	// allowsShortcuts is set during the first attempt of ReduceQuickly, and tookShortcut if a run of that attempt has taken one.
 	allowsShortcuts, tookShortcut bool
 	// NeededShortcuts holds the shortcuts of a failing run whose schedule has passed without them.
@@ -32,6 +34,8 @@ type FailureAnalysis struct {
 	StuckRuns int
 	// LacksResync reports that the binary could not make a control run that enqueues keys again, which might have shown a bug.
 	LacksResync bool
+	// RepairingWrites are the writes of controllers after which a test has passed, in a control run that has enqueued keys again.
+	RepairingWrites []*suite.Operation
 }
 
 // A smallestFailure is the smallest schedule that is known to fail.
@@ -172,6 +176,7 @@ func (a *FailureAnalysis) Adopt(s races.Schedule) {
 	a.Schedule = s
 	a.Result = a.Run(s)
 	a.Failing = a.TestIn(a.Result)
+	a.answers = nil
 }
 
 // AdoptIfFails adopts a schedule if it gives the suspect's failure, and reports whether it does.
@@ -230,10 +235,18 @@ func (a *FailureAnalysis) Stalls() (all []wire.AppliedStall) {
 	return all
 }
 
-// Surveyed runs a schedule, and has each test report how its goroutines have synchronized.
+// Surveyed runs a schedule, and has each test report how its goroutines have synchronized. A survey does not change a run, so
+// the result also serves Run.
 func (a *FailureAnalysis) Surveyed(s races.Schedule) *suite.SuiteResult {
-	return a.RunChanged(s, func(c *suite.Invocation) { c.Plan.SurveysStalls = true })
+	r := a.RunChanged(s, func(c *suite.Invocation) { c.Plan.SurveysStalls = true })
+	if key := keyOf(s); a.known[key] == nil && !a.allowsShortcuts {
+		a.known[key] = r
+	}
+	return r
 }
+
+// Reference returns the run of the smallest schedule's tests without any bad luck.
+func (a *FailureAnalysis) Reference() *suite.SuiteResult { return a.Run(a.Plain(a.Schedule)) }
 
 // A SeenFailure is a failure as a round has shown it, before any shrinking.
 type SeenFailure struct {

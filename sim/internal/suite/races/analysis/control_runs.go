@@ -46,7 +46,11 @@ func (a *FailureAnalysis) Resynced(s races.Schedule, at time.Duration, scope wir
 		a.LacksResync = true
 		return &suite.TestRun{}
 	}
-	return a.TestIn(a.RunChanged(s, Resyncing(at, scope)))
+	resynced := a.TestIn(a.RunChanged(s, Resyncing(at, scope)))
+	if a.GetsFurther(resynced) && a.RepairingWrites == nil {
+		a.RepairingWrites = runquery.EditsSince(resynced.Operations, at)
+	}
+	return resynced
 }
 
 // Resyncing returns the change that Resynced makes to a run.

@@ -15,6 +15,8 @@ import (
 type ControlVerdict struct {
 	Class    races.RaceClass
 	Evidence []string
+	// Rule is the name of the rule that has given the verdict.
+	Rule string
 	// TestOperation is the test's operation that races, if the runs have singled one out. RacingWrite is the write that
 	// it races with.
 	TestOperation, RacingWrite *suite.Operation
@@ -30,7 +32,9 @@ type ControlVerdict struct {
 	NeedsEveryEvent bool
 	// FatalLine, if set, is where the code under test ends the process.
 	FatalLine wire.StackLine
-	// ForID, if set, is the verdict that this one corrects. The ID digests that one, because baselines have that ID.
+	// Double, if it has a place, is the tests' own code that has misled or held up a controller.
+	Double runquery.Interference
+	// ForID, if set, is the verdict that a later rule gives. The ID digests that one, because baselines have that ID.
 	ForID *ControlVerdict
 }
 
@@ -60,7 +64,7 @@ func CuredBy(wait time.Duration) string {
 // BlameHaste judges a test that passes in a control run in which it waits. If the test has waited already, and needs a long
 // further wait, the controller may be at fault instead.
 func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wait time.Duration) ControlVerdict {
-	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
+	passing := a.TestIn(a.Reference())
 	v := a.BlameTest(runquery.FailedRead(a.Failing), patient, evidence)
 	waited := runquery.Rounded(a.Failing.End - runquery.QuietSince(a.Failing))
 	polled := runquery.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit)

@@ -2,45 +2,67 @@ package cause
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/classify"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
-// FindCulprit replaces the cause of a race with the thing to change, if the runs show one, such as a panic, a stale read or
-// an error that every retry returns. The ID stays, because saved files and baselines have it.
+// FindCulprit completes a new race. It has the class decided in full, and replaces the cause with the thing to change if the
+// runs show one, such as a panic or a stale read. The ID stays, because saved files and baselines have it.
 func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
-	if r.Failure.DataRace != nil {
+	switch {
+	case r.Failure.DataRace != nil:
 		r.Culprits = racingVariables(a.Suite(), r.Failure.DataRace)
-		return
-	}
-	if r.Advice == races.RecoveredPanic {
+	case r.Advice == races.RecoveredPanic:
 		explainPanic(a, r)
-	}
-	if len(r.Waits) > 0 || r.Advice != "" { // a deadlock and advice already name their lines
-		return
-	}
-	if kinds.Of(a.Schedule).NamesCause() {
-		return
-	}
-	if r.IsUnfinished {
+	case len(r.Waits) > 0 || r.Advice != "" || kinds.Of(a.Schedule).NamesCause(): // these already name their lines
+	case r.IsUnfinished:
 		withdrawGuess(a.Schedule, r)
-		return
+	default:
+		v := classify.Decide(a, classify.Pinpointed)
+		r.Class = v.Class
+		r.DecidedBy = v.Rule
+		explainCulprit(a, r, v)
+		skipWrappers(a.Operations(), r)
 	}
-	for _, explain := range explanations {
-		isExplained := explain(a, r)
-		if isExplained {
-			break
-		}
-	}
-	skipWrappers(a.Operations(), r)
 }
 
-// explanations are tried in this order. Each reports whether it has found the culprit.
-var explanations = []func(*analysis.FailureAnalysis, *races.Race) bool{
-	explainLateAssignment,
-	explainInterference, explainPanic, explainExit, explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead, explainHandlerRead,
+// explainCulprit names what the verdict has singled out, or else the first of a few things that the failing run shows.
+func explainCulprit(a *analysis.FailureAnalysis, r *races.Race, v classify.Verdict) {
+	double, isOfDouble := classify.TestDoubleOf(a, v.ControlVerdict)
+	switch {
+	case v.StaleRead != nil:
+		explainStaleRead(a, r, v)
+	case v.MapOrder != nil:
+		r.Evidence = v.Evidence
+		explainMapLoops(a, r, v.MapOrder.Loops)
+	case v.Leftover != nil:
+		r.Evidence = v.Evidence
+		explainLeftover(a, r, v.Leftover)
+	case v.EarlyRead != nil:
+		r.Evidence = v.Evidence
+		explainEarlyRead(a, r, v.EarlyRead)
+	case isOfDouble:
+		explainDouble(r, double)
+	default:
+		isExplained := explainLateAssignment(a, r) || explainPanic(a, r) || explainExit(a, r)
+		if !isExplained && r.Culprits == nil {
+			explainHandlerRead(a, r)
+		}
+	}
+}
+
+// explainDouble makes the line of a mock, or of other code of the tests, the cause.
+func explainDouble(r *races.Race, double runquery.Interference) {
+	r.Cause = double.Place
+	r.Culprits = []string{"test double at " + double.Place.String()}
+	if !slices.Contains(r.Evidence, double.Text) {
+		r.Evidence = append(r.Evidence, double.Text)
+	}
 }
 
 // withdrawGuess removes a cause that is merely the first of several faults, of which most may be needless.

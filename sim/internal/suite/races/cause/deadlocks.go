@@ -22,7 +22,7 @@ func BlameForDeadlock(d *wire.Deadlock) races.BlamedCode {
 
 // explainDeadlock completes the race of a decisive deadlock.
 func explainDeadlock(a *analysis.FailureAnalysis, r *races.Race, d *wire.Deadlock) {
-	if len(a.Stalls()) > 0 {
+	if len(a.Schedule.Faults()) > len(a.Schedule.Unapplied(a.Result)) {
 		kinds.Of(a.Schedule).Explain(a, r, analysis.ControlVerdict{}) // for the operations whose order leads to the deadlock
 	}
 	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, BlameForDeadlock(d))

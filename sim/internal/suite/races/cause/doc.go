@@ -1,3 +1,3 @@
-// Package cause turns a classified failure into a Race, with its trigger and its ID. Further runs then look for the culprit, which
-// is the thing to change: a stale read, a loop over a map, or an object that an earlier test has left.
+// Package cause turns a classified failure into a Race, with its trigger and its ID. It names the first damage, such as a duplicate
+// object or an undone write, or else the culprit that package classify has singled out, such as a stale read or a loop over a map.
 package cause

@@ -10,20 +10,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
-// explainHandlerRead reports whether a watch's map function or predicate has read from a cache that lacked a late event, and
-// no later event has enqueued the key. The line of that read then becomes the cause.
-func explainHandlerRead(a *analysis.FailureAnalysis, r *races.Race) bool {
+// explainHandlerRead looks for a watch's map function or predicate that has read from a cache which lacked a late event,
+// after which no event has enqueued the key. The line of that read becomes the cause.
+func explainHandlerRead(a *analysis.FailureAnalysis, r *races.Race) {
 	if r.Class == races.TestRace || a.Schedule.HasErrors() {
-		return false
+		return
 	}
 	read, event := staleHandlerRead(a.Operations())
 	if read == nil {
-		return false
+		return
 	}
 	r.Sides = a.SidesOf(read, event)
 	r.Cause = read.Stack[0]
 	r.Culprits = []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, r.Cause)}
-	return true
 }
 
 // staleHandlerRead returns the last read of an event handler that misses a late event, and that event. It returns nil if a
@@ -33,7 +32,7 @@ func staleHandlerRead(run []*suite.Operation) (read, event *suite.Operation) {
 		if o.Point.Verb != suite.VerbRead || o.ByTest() || len(o.Stack) == 0 {
 			continue
 		}
-		missed := missedEvent(run, o)
+		missed := runquery.MissedEvent(run, o)
 		switch {
 		case missed == nil:
 		case o.Reconciles:
@@ -43,21 +42,4 @@ func staleHandlerRead(run []*suite.Operation) (read, event *suite.Operation) {
 		}
 	}
 	return nil, nil
-}
-
-// missedEvent returns a watch event that a fault keeps from the cache at the time of a read, or nil. The later events of a
-// watch wait behind a late one.
-func missedEvent(run []*suite.Operation, read *suite.Operation) *suite.Operation {
-	return runquery.First(run, func(late *suite.Operation) bool {
-		isUndelivered := late.At == 0 || late.At > read.At
-		if !runquery.FeedsCache(late) || !runquery.HasFault(late) || late.Raised > read.At || !isUndelivered || late.Point.Kind != read.Object.Kind {
-			return false
-		}
-		if late.IsEvent() && runquery.MayBeSameObject(late.Object, read.Object) {
-			return true
-		}
-		return slices.ContainsFunc(run, func(w *suite.Operation) bool {
-			return runquery.ChangesState(w) && w.At >= late.Raised && w.At <= read.At && runquery.MayBeSameObject(w.Object, read.Object)
-		})
-	})
 }

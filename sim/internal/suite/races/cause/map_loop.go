@@ -1,33 +1,15 @@
 package cause
 
 import (
-	"slices"
-
-	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// maxLoops is the most loops that a finding names, and maxLoopRuns bounds the runs that single them out.
-const maxLoops, maxLoopRuns = 3, 32
-
-// explainMapLoop reports whether the order of a few loops over maps decides a failure. If so, they become its cause.
-func explainMapLoop(a *analysis.FailureAnalysis, r *races.Race) bool {
-	loops := decisiveLoops(a)
-	if len(loops) == 0 {
-		return false
-	}
-	evidence := []string{"the test passes if only that order changes, so sort the keys, or let the test accept any order"}
-	if races.ChangesTiming(a.Schedule) {
-		needsOnlyOrder := failsInSomeOrder(a, loops)
-		if !needsOnlyOrder {
-			return false
-		}
-		evidence = append(evidence, "the order alone makes it fail, without any change of the timing")
-	}
-	r.Evidence = evidence
+// explainMapLoops makes the loops whose order decides a failure its cause.
+func explainMapLoops(a *analysis.FailureAnalysis, r *races.Race, loops []wire.MapLoop) {
 	r.Sides = nil
+	r.Culprits = nil
 	for _, loop := range loops {
 		line := loop.Line
 		line.File = a.Suite().Module.Relative(line.File)
@@ -39,52 +21,7 @@ func explainMapLoop(a *analysis.FailureAnalysis, r *races.Race) bool {
 	}
 	r.Cause = r.Sides[0].Stack[0]
 	r.Sides = append(r.Sides, races.FailedAssertion(r))
-	r.Class = races.ControllerBug
-	if r.Cause.InTestFile() {
-		r.Class = races.TestRace
-	}
 	if len(loops) == 1 { // otherwise, fixing one loop would not cure this failure
 		r.Culprits = []string{"map loop at " + r.Cause.String()}
 	}
-	return true
-}
-
-// decisiveLoops returns the fewest loops with whose other order the smallest schedule passes, or nil.
-func decisiveLoops(a *analysis.FailureAnalysis) []wire.MapLoop {
-	order := analysis.CuringOrder(a)
-	runs := 0
-	cures := func(some []wire.MapLoop) bool {
-		runs++
-		if runs > maxLoopRuns {
-			return false
-		}
-		result := analysis.RunInOrder(a, a.Schedule, wire.FixedMapOrder{Slot: order.Slot, Loops: some})
-		return a.GetsFurther(a.TestIn(result))
-	}
-	loops := order.Loops
-	own := slices.DeleteFunc(slices.Clone(loops), func(loop wire.MapLoop) bool { return loop.Library != "" })
-	if len(own) > 0 && len(own) < len(loops) { // each request has many loops in libraries
-		ownSuffice := cures(own)
-		if ownSuffice {
-			loops = own
-		}
-	}
-	loops = faults.Fewest(loops, cures)
-	if a.IsCutShort || runs > maxLoopRuns || len(loops) > maxLoops {
-		return nil
-	}
-	return loops
-}
-
-// failsInSomeOrder reports whether some loops give the failure without faults, and in the usual order of goroutines.
-func failsInSomeOrder(a *analysis.FailureAnalysis, loops []wire.MapLoop) bool {
-	calm := a.Schedule.WithoutFaults()
-	calm.Goroutines = 0
-	for slot := uint64(1); slot < analysis.MapSlots; slot++ { // slot 0 has cured the failure
-		result := analysis.RunInOrder(a, calm, wire.FixedMapOrder{Slot: slot, Loops: loops})
-		if a.FailsAgain(a.TestIn(result)) {
-			return true
-		}
-	}
-	return false
 }

@@ -19,7 +19,7 @@ func explainPanic(a *analysis.FailureAnalysis, r *races.Race) bool {
 	if faulted == nil || len(panics) == 0 || r.Class == races.TestRace {
 		return false
 	}
-	usual := runquery.PanicsOf(a.Run(a.Plain(a.Schedule)))
+	usual := runquery.PanicsOf(a.Reference())
 	i := slices.IndexFunc(panics, func(p runquery.ControllerPanic) bool {
 		isUsual := slices.ContainsFunc(usual, func(other runquery.ControllerPanic) bool { return other.Stack[0] == p.Stack[0] })
 		isOfAdvice := r.Advice == "" || p.Stack[0].String() == r.Cause.String()

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -24,36 +25,54 @@ const (
 	maxErrorText = 300
 )
 
-// A lastingError is what the last reconciles of one key have all returned.
-type lastingError struct {
-	suite.ReconcileError
-	count int
-}
-
-// explainRetries reports whether a controller keeps returning an error that a passing run does not end with. The line
-// of that error becomes the cause, since the fault has merely led there.
-func explainRetries(a *analysis.FailureAnalysis, r *races.Race) bool {
-	if r.Class == races.TestRace || len(a.Failing.Errors) < minRetries {
-		return false
+// findStuckRetry looks for a controller that keeps returning an error, and so never makes up for the fault. The line of that
+// error becomes the cause. The write that the controller lacks identifies the mistake, because one error may hide several.
+func findStuckRetry(a *analysis.FailureAnalysis, r *races.Race) *damage {
+	if len(a.Failing.Errors) < minRetries {
+		return nil
 	}
-	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
+	passing := a.TestIn(a.Reference())
+	lacking := cmp.Or(runquery.OmittedWrite(a.Failing, passing), runquery.First(a.Failing.Operations, isFailedByFault))
 	e, isFound := decisiveError(a.Failing, passing)
-	if !isFound || !a.GetsFurther(passing) {
-		return false
+	if !isFound && lacking != nil && a.RepairingWrites == nil {
+		e, isFound = errorOfWorker(a.Failing, lacking.Worker)
+	}
+	if !isFound {
+		return nil
 	}
 	message := strings.Join(strings.Fields(e.Text), " ")
 	queue, key, _ := strings.Cut(e.Worker, " ")
-	side := races.RaceSide{Text: fmt.Sprintf("the controller %s retries %s, and its last %d reconciles all return `%s`", queue, key, e.count, endOf(message))}
+	side := races.RaceSide{Text: fmt.Sprintf("the controller %s retries %s, and its last %d reconciles all return `%s`", queue, key, e.Count, endOf(message))}
+	d := &damage{blamed: races.BlamedCode{Detail: "stuck retry"}}
+	if lacking != nil {
+		d.blamed.Lines = suite.LineAndCaller(lacking.Stack)
+	}
 	if line := lineOfError(a.Suite().Module, message, filesOf(a.Failing, e.Worker)); line.File != "" {
 		side.Text += ", an error that is made"
 		side.Stack = []wire.StackLine{line}
-		r.Cause = line
-		r.Culprits = []string{fmt.Sprintf("error at %s: %s", line, endOf(withoutNames(state.Blur(message), a.Failing)))}
+		d.blamed.Lines = slices.Concat(side.Stack, d.blamed.Lines)
+		d.cause = line
+		d.culprit = fmt.Sprintf("error at %s: %s", line, endOf(withoutNames(state.Blur(message), a.Failing)))
+	}
+	if len(d.blamed.Lines) == 0 {
+		d.blamed.Lines = []wire.StackLine{r.Cause}
 	}
 	assertion := races.FailedAssertion(r)
-	r.Sides = slices.DeleteFunc(r.Sides, func(s races.RaceSide) bool { return s.Point == "" && slices.Equal(s.Stack, assertion.Stack) })
-	r.Sides = append(r.Sides, side)
-	return true
+	isAssertion := func(s races.RaceSide) bool { return s.Point == "" && slices.Equal(s.Stack, assertion.Stack) }
+	d.sides = append(slices.DeleteFunc(slices.Clone(r.Sides), isAssertion), side)
+	return d
+}
+
+func isFailedByFault(o *suite.Operation) bool { return suite.IsError(o.Fault) }
+
+// errorOfWorker returns the lasting error of one key, even if a passing run ends with it too.
+func errorOfWorker(t *suite.TestRun, worker string) (_ runquery.LastingError, ok bool) {
+	for _, e := range runquery.LastingErrors(t) {
+		if e.Worker == worker && e.Count >= minRetries {
+			return e, true
+		}
+	}
+	return runquery.LastingError{}, false
 }
 
 // withoutNames removes the names of a test's objects from a message, so that tests with other names have the same error.
@@ -77,14 +96,11 @@ func endOf(message string) string {
 }
 
 // decisiveError returns a lasting error that only the failing run has. It prefers the key whose request has had a fault.
-func decisiveError(failing, passing *suite.TestRun) (_ lastingError, ok bool) {
-	usual := lastingErrors(passing)
-	odd := slices.DeleteFunc(lastingErrors(failing), func(e lastingError) bool {
-		isUsual := func(other lastingError) bool { return state.Blur(other.Text) == state.Blur(e.Text) }
-		return e.count < minRetries || slices.ContainsFunc(usual, isUsual)
-	})
+func decisiveError(failing, passing *suite.TestRun) (_ runquery.LastingError, ok bool) {
+	usual := runquery.LastingErrors(passing)
+	odd := slices.DeleteFunc(runquery.LastingErrors(failing), func(e runquery.LastingError) bool { return e.Count < minRetries || e.IsAmong(usual) })
 	if len(odd) == 0 {
-		return lastingError{}, false
+		return runquery.LastingError{}, false
 	}
 	for _, e := range odd {
 		if slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return o.Worker == e.Worker && runquery.HasFault(o) }) {
@@ -92,26 +108,6 @@ func decisiveError(failing, passing *suite.TestRun) (_ lastingError, ok bool) {
 		}
 	}
 	return odd[0], true
-}
-
-// lastingErrors has an entry for each key whose last reconcile has failed. Errors before the key's last injected one do not count.
-func lastingErrors(t *suite.TestRun) (all []lastingError) {
-	injected := runquery.Filter(t.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) })
-	for _, e := range t.Errors {
-		i := slices.IndexFunc(all, func(known lastingError) bool { return known.Worker == e.Worker })
-		switch {
-		case slices.ContainsFunc(injected, func(o *suite.Operation) bool { return o.Worker == e.Worker && o.At >= e.At }):
-		case i < 0:
-			all = append(all, lastingError{e, 1})
-		case state.Blur(all[i].Text) == state.Blur(e.Text):
-			all[i] = lastingError{e, all[i].count + 1}
-		default:
-			all[i] = lastingError{e, 1}
-		}
-	}
-	return slices.DeleteFunc(all, func(e lastingError) bool { // a later reconcile has returned no error
-		return slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool { return o.Worker == e.Worker && o.Raised > e.At })
-	})
 }
 
 // filesOf returns the files from which the reconciles of a key have made requests and reads.

@@ -9,17 +9,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// judgeDeadlock says whose race a deadlock is. It returns false for a failure that other runs must judge.
+// judgeDeadlock needs goroutines that wait for each other, or a wait that the run without faults lacks.
 func judgeDeadlock(a *analysis.FailureAnalysis) (analysis.ControlVerdict, bool) {
 	d := runquery.DecisiveDeadlock(a.Failing.Failure, a.Schedule)
 	if d == nil {
 		return analysis.ControlVerdict{}, false
 	}
 	v := analysis.ControlVerdict{Class: classOfDeadlock(d)}
-	plain := a.TestIn(a.Run(a.Plain(a.Schedule)))
+	plain := a.TestIn(a.Reference())
 	holderMayGoOn := d.Shape == wire.BlockedHolder && !d.IsHang
 	switch passes := a.GetsFurther(plain); {
-	case passes && a.Schedule.HasStalls():
+	case passes && len(a.Schedule.Faults()) > 0:
 		v.Evidence = []string{"the test passes without the stall"}
 	case passes:
 		v.Evidence = []string{analysis.NeedsOnlyChance}

@@ -11,49 +11,65 @@ import (
 // has shown that the state was wrong. Otherwise only a difference from a passing run says so, and that difference may be
 // harmless, or may be the right answer to what envtest lacks.
 
-// doubtLastingState takes two schedules with the same pause. The test fails in patient, and plain has no fault.
-func doubtLastingState(a *analysis.FailureAnalysis, patient, plain races.Schedule) (_ analysis.ControlVerdict, ok bool) {
-	failing := a.Run(patient)
-	stuck := a.TestIn(failing)
-	loaded := a.ScenarioIn(failing)
-	passing := a.Run(plain)
-	if !a.GetsFurther(a.TestIn(passing)) {
-		passing = a.Run(a.Plain(a.Schedule))
-	}
-	if !runquery.SeesDifference(loaded, a.ScenarioIn(passing)) {
-		return undecided("the objects that the test reads end as in a passing run, apart from the order of named items such as conditions, so no run shows a wrong state"), true
-	}
-	if key, isRetrying := runquery.RetryingKey(stuck); isRetrying {
-		return undecided("the state is wrong while "+key.Describe(stuck.End), "the API server accepts that controller's writes, so it may be waiting for something that envtest lacks"), true
-	}
-	if a.Suite().Fakes.HasObjects || !runquery.CreatesWorkload(loaded.Operations) {
-		return analysis.ControlVerdict{}, false
-	}
-	if runquery.HasLostUpdate(loaded, a.ScenarioIn(passing)) { // the events of a pod may bring the field back, but the state was not waiting for them
-		return analysis.ControlVerdict{}, false
-	}
-	return doubtWithoutPods(a, patient, plain)
+// A lastingState holds a failing and a passing run with the same pause, each with the operations of all its tests.
+type lastingState struct {
+	defence
+	failing, passing *suite.TestRun
 }
 
-// doubtWithoutPods repeats both schedules in a working cluster. A status may rightly wait for a pod, which envtest never starts.
-func doubtWithoutPods(a *analysis.FailureAnalysis, patient, plain races.Schedule) (_ analysis.ControlVerdict, ok bool) {
-	inCluster := func(c *suite.Invocation) { c.HasWorkingCluster = true }
-	faulted := a.RunChanged(patient, inCluster)
-	stuck := a.TestIn(faulted)
-	hasFaults := len(runquery.Filter(a.ScenarioIn(faulted).Operations, runquery.HasFault)) >= len(a.Schedule.Faults())
-	if a.GetsFurther(stuck) && hasFaults {
-		return undecided("the test passes in a cluster that starts pods, so the state may stay wrong only because envtest starts none"), true
+// ofLastingState limits a rule to the bugs that only such a difference shows.
+func ofLastingState(doubt func(lastingState) (analysis.ControlVerdict, bool)) func(defence) (analysis.ControlVerdict, bool) {
+	return func(d defence) (analysis.ControlVerdict, bool) {
+		if d.blame.Class != races.ControllerBug || d.blame.LosesWakeUp || !d.mayPause() {
+			return analysis.ControlVerdict{}, false
+		}
+		passing := d.Run(d.calm())
+		if !d.GetsFurther(d.TestIn(passing)) {
+			passing = d.Reference()
+		}
+		return doubt(lastingState{d, d.ScenarioIn(d.Run(d.patient())), d.ScenarioIn(passing)})
 	}
-	unknown := undecided("the state may be waiting for a pod, which envtest never starts, and the test does not show the same failure in a cluster that starts pods")
-	if !a.FailsAgain(stuck) {
+}
+
+// doubtDifference holds if the test sees the same objects in both runs.
+func doubtDifference(s lastingState) (_ analysis.ControlVerdict, holds bool) {
+	const evidence = "the objects that the test reads end as in a passing run, apart from the order of named items such as conditions, so no run shows a wrong state"
+	return analysis.Undecided(evidence), !runquery.SeesDifference(s.failing, s.passing)
+}
+
+// doubtRetries needs a runquery.RetryingKey.
+func doubtRetries(s lastingState) (_ analysis.ControlVerdict, holds bool) {
+	key, holds := runquery.RetryingKey(s.failing, s.passing)
+	const mayWait = "the API server accepts that controller's writes, so it may be waiting for something that envtest lacks"
+	return analysis.Undecided("the state is wrong while "+key.Describe(s.failing.End), mayWait), holds
+}
+
+// doubtWithoutPods needs a workload among the objects of the failure, and then repeats both schedules in a working cluster. A
+// status may rightly wait for a pod, which envtest never starts.
+func doubtWithoutPods(s lastingState) (_ analysis.ControlVerdict, holds bool) {
+	if s.Suite().Fakes.HasObjects || !runquery.ScopeOf(s.failing, s.passing).HasWorkload() {
+		return analysis.ControlVerdict{}, false
+	}
+	if runquery.HasLostUpdate(s.failing, s.passing) { // the events of a pod may bring the field back, but the state was not waiting for them
+		return analysis.ControlVerdict{}, false
+	}
+	inCluster := func(c *suite.Invocation) { c.HasWorkingCluster = true }
+	faulted := s.RunChanged(s.patient(), inCluster)
+	stuck := s.TestIn(faulted)
+	hasFaults := len(runquery.Filter(s.ScenarioIn(faulted).Operations, runquery.HasFault)) >= len(s.Schedule.Faults())
+	if s.GetsFurther(stuck) && hasFaults {
+		return analysis.Undecided("the test passes in a cluster that starts pods, so the state may stay wrong only because envtest starts none"), true
+	}
+	unknown := analysis.Undecided("the state may be waiting for a pod, which envtest never starts, and the test does not show the same failure in a cluster that starts pods")
+	if !s.FailsAgain(stuck) {
 		return unknown, true
 	}
-	usual := a.RunChanged(plain, inCluster)
-	isSameWithoutFault := a.FailsAgain(a.TestIn(usual)) && runquery.EndAlike(a.ScenarioIn(faulted), a.ScenarioIn(usual))
+	usual := s.RunChanged(s.calm(), inCluster)
+	isSameWithoutFault := s.FailsAgain(s.TestIn(usual)) && runquery.EndAlike(s.ScenarioIn(faulted), s.ScenarioIn(usual))
 	if isSameWithoutFault {
-		return undecided("in a cluster that starts pods, the state ends the same with and without the fault"), true
+		return analysis.Undecided("in a cluster that starts pods, the state ends the same with and without the fault"), true
 	}
-	reachesAssertion := a.FailsAgain(a.TestIn(usual)) || a.GetsFurther(a.TestIn(usual))
+	reachesAssertion := s.FailsAgain(s.TestIn(usual)) || s.GetsFurther(s.TestIn(usual))
 	if !reachesAssertion {
 		return unknown, true
 	}

@@ -2,6 +2,7 @@ package kinds
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
@@ -42,4 +43,19 @@ type FaultKind interface {
 type pointDescriber interface {
 	// DescribePoint returns the clause for a fault of the kind, or "" for any other fault.
 	DescribePoint(engine.Fault) string
+}
+
+// A pauseAvoider is a kind whose faults may lose their effect if a control run lets the test wait.
+type pauseAvoider interface{ AvoidsPauses() }
+
+// A TrialCounter is a kind whose trials have their own counts in a report. All other kinds count as faults of requests.
+type TrialCounter interface {
+	// TrialCounts returns the noun for one trial, and the report's counts of the planned trials and of the tried ones.
+	TrialCounts(*finding.SuiteDetails) (noun string, planned, tried *int)
+}
+
+// SurvivesPause reports whether the faults of a schedule keep their effect if a control run lets the test wait.
+func SurvivesPause(s races.Schedule) bool {
+	_, avoidsPauses := Of(s).(pauseAvoider)
+	return !avoidsPauses
 }

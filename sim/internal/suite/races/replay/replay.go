@@ -186,7 +186,7 @@ func judgeSavedFailure(a *analysis.FailureAnalysis, race *races.Race, failure *w
 	if !saved.HasErrors() {
 		return similar.Fails, true
 	}
-	v := classify.Judge(a)
+	v := classify.Decide(a, classify.Suspected)
 	return similar.Fails, !v.ClearsController() || a.IsCutShort
 }
 
@@ -206,7 +206,5 @@ func (r Replayed) recognizes(a *analysis.FailureAnalysis, v analysis.ControlVerd
 	if r.Race.MayHaveClass(found.Class) {
 		return true
 	}
-	found = cause.RaceOf(a, classify.Review(a, v)) // the saved class may be one that these two steps have corrected
-	cause.FindCulprit(a, found)
-	return found.Class == r.Race.Class
+	return classify.Decide(a, classify.Pinpointed).Class == r.Race.Class // the saved class may be that of a deeper rule
 }

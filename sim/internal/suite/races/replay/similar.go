@@ -105,7 +105,7 @@ func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.Sui
 		return similar.LacksBug
 	}
 	a := analysis.OfSchedule(s.task, s.runner, schedule, result)
-	v := classify.Judge(a)
+	v := classify.Decide(a, classify.Suspected).ControlVerdict
 	isSaved := s.replayed.recognizes(a, v)
 	switch {
 	case a.IsCutShort:

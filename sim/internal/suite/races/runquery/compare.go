@@ -1,6 +1,8 @@
 package runquery
 
 import (
+	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -99,14 +101,83 @@ func SurplusCreate(failing, passing *suite.TestRun) *suite.Operation {
 		return nil
 	}
 	kind := read.Object.Kind
-	creates := func(o *suite.Operation) bool {
-		return !o.ByTest() && o.Object.Kind == kind && ChangesState(o) && o.Changes[0].Type == engine.Added && len(o.Stack) > 0
-	}
+	creates := func(o *suite.Operation) bool { return isControllerCreate(o) && o.Object.Kind == kind }
 	usual := counterpart(failing, passing)
 	if len(objectsAfter(failing.Operations)[kind]) <= len(objectsAfter(usual)[kind]) || len(Filter(failing.Operations, creates)) <= len(Filter(usual, creates)) {
 		return nil
 	}
 	return First(OddWrites(failing, passing), func(o *suite.Operation) bool { return creates(o) && !slices.Contains(usual, o) })
+}
+
+// DuplicateCreate is like SurplusCreate, but also finds a duplicate that the test sees only through its consequences: one line
+// has created several objects for one key, of which more remain than the whole passing run creates there.
+func DuplicateCreate(failing, passing *suite.TestRun) *suite.Operation {
+	if surplus := SurplusCreate(failing, passing); surplus != nil {
+		return surplus
+	}
+	usual := map[string]int{}
+	for _, create := range Filter(passing.Operations, isControllerCreate) {
+		usual[purposeOf(create)]++
+	}
+	remaining := objectsAfter(failing.Operations)
+	own := map[string]int{}
+	for _, create := range Filter(failing.Operations, isControllerCreate) {
+		object := create.Changes[0].Ref
+		if !slices.ContainsFunc(remaining[object.Kind], func(r engine.Revision) bool { return r.Ref() == object }) {
+			continue
+		}
+		purpose := purposeOf(create)
+		own[purpose]++
+		if usual[purpose] > 0 && own[purpose] > usual[purpose] {
+			return create
+		}
+	}
+	return nil
+}
+
+// purposeOf is equal for the writes that one line makes for one key, in any run.
+func purposeOf(w *suite.Operation) string {
+	return fmt.Sprint(w.Object.Kind, w.Stack, state.Blur(w.Worker))
+}
+
+func isControllerCreate(o *suite.Operation) bool {
+	return !o.ByTest() && ChangesState(o) && o.Changes[0].Type == engine.Added && len(o.Stack) > 0
+}
+
+// OtherValues returns a controller's first write to a kind that the test sees differently, if that write sets the same fields as
+// its line does in a passing run, but to other values. It also returns those values. The write is nil if there is none.
+func OtherValues(failing, passing *suite.TestRun) (_ *suite.Operation, values []string) {
+	kinds := differingKindsSeen(failing, passing)
+	counts := func(o *suite.Operation) bool {
+		return !o.ByTest() && ChangesState(o) && len(o.Stack) > 0 && slices.Contains(kinds, o.Object.Kind)
+	}
+	twinsOf := map[string][]map[string]string{}
+	for _, w := range Filter(passing.Operations, counts) {
+		twinsOf[purposeOf(w)] = append(twinsOf[purposeOf(w)], valuesSetBy(w))
+	}
+	for _, w := range Filter(failing.Operations, counts) {
+		own := valuesSetBy(w)
+		twins := twinsOf[purposeOf(w)]
+		isEqual := func(twin map[string]string) bool { return maps.Equal(own, twin) }
+		hasSameFields := func(twin map[string]string) bool {
+			return maps.EqualFunc(own, twin, func(string, string) bool { return true })
+		}
+		i := slices.IndexFunc(twins, hasSameFields)
+		if i < 0 || slices.ContainsFunc(twins, isEqual) {
+			continue
+		}
+		maps.DeleteFunc(own, func(path, value string) bool { return twins[i][path] == value })
+		return w, slices.Sorted(maps.Values(own))
+	}
+	return nil, nil
+}
+
+// valuesSetBy returns the fields that a write has added to its first object or changed there.
+func valuesSetBy(w *suite.Operation) map[string]string {
+	before := fieldsOf(w.Changes[0].Before)
+	after := fieldsOf(w.Changes[0].After)
+	maps.DeleteFunc(after, func(path, value string) bool { return before[path] == value })
+	return after
 }
 
 // OmittedWrite returns a controller's write to the object that the test has read last, if only a passing run has it.

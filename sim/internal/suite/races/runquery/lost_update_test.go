@@ -41,6 +41,7 @@ func TestWhatCountsAsALostUpdate(t *testing.T) {
 		isLost           bool
 	}{
 		"a write after an old read":      {overwritten, both, true},
+		"an item that is back":           {"billing Old=True; shipping reads; billing Paid=True; shipping Old=True", "shipping Sent=True", true},
 		"a field that was seen":          {"billing Paid=True; shipping reads; shipping Sent=True", both, false},
 		"a field that is kept":           {"shipping reads; billing Paid=True; shipping Paid=True,Sent=True; billing reads; billing Sent=True", both, false},
 		"a field that comes back":        {overwritten + "; billing Sent=True,Paid=True", both, false},

@@ -63,9 +63,11 @@ func PendingKeys(t *suite.TestRun) (keys []UnfinishedKey) {
 
 // PollingKey returns a key of the test that its controller has requeued again and again since the fault, without any error.
 // Such a controller is not at rest: it may be waiting for an actor that envtest lacks, such as the program in a pod.
-// The poll of a bystander does not count.
+// The poll of a bystander does not count, and neither does one that does not concern the objects of the failure.
 func PollingKey(failing, passing *suite.TestRun) (_ UnfinishedKey, ok bool) {
-	return repeatingKey(failing, func(k UnfinishedKey) bool { return !k.IsRetry && !isBystander(k.queue, failing, passing) })
+	return repeatingKey(failing, func(k UnfinishedKey) bool {
+		return !k.IsRetry && !isBystander(k.queue, failing, passing) && ScopeOf(failing, passing).concerns(k)
+	})
 }
 
 // isBystander reports whether the controller of a queue writes only kinds that end as in a passing run, while another kind
@@ -80,19 +82,25 @@ func isBystander(queue string, failing, passing *suite.TestRun) bool {
 	return len(writes) > 0 && HoldsForAll(writes, endsAlike) && differenceOf(own, usual, "") != ""
 }
 
-// RetryingKey returns a key of the test whose reconciles keep returning errors, although the API server rejects none of their
-// writes. Many controllers wait in that way, with an error such as "the pod is not ready".
-func RetryingKey(t *suite.TestRun) (_ UnfinishedKey, ok bool) {
-	return repeatingKey(t, func(k UnfinishedKey) bool {
+// RetryingKey returns a key of the failure whose reconciles keep returning errors, although the API server rejects none of their
+// writes. Many controllers wait in that way, with an error such as "the pod is not ready". An error with which the passing run
+// ends too is no wait, because that run has reached the right state in spite of it.
+func RetryingKey(failing, passing *suite.TestRun) (_ UnfinishedKey, ok bool) {
+	return repeatingKey(failing, func(k UnfinishedKey) bool {
 		isRejected := func(o *suite.Operation) bool {
 			return k.hasMade(o) && o.At >= k.Reconciled[0] && o.IsWrite() && o.Status >= http.StatusBadRequest
 		}
-		return k.IsRetry && !slices.ContainsFunc(t.Operations, isRejected)
+		isUsual := func(e LastingError) bool { return e.Worker == k.Worker() && e.IsAmong(LastingErrors(passing)) }
+		mayWait := k.IsRetry && !slices.ContainsFunc(failing.Operations, isRejected) && !slices.ContainsFunc(LastingErrors(failing), isUsual)
+		return mayWait && ScopeOf(failing, passing).concerns(k)
 	})
 }
 
+// Worker returns the suite.Operation.Worker of the key's reconciles.
+func (k UnfinishedKey) Worker() string { return k.queue + " " + k.Key }
+
 // hasMade reports whether a reconcile of the key has made an operation.
-func (k UnfinishedKey) hasMade(o *suite.Operation) bool { return o.Worker == k.queue+" "+k.Key }
+func (k UnfinishedKey) hasMade(o *suite.Operation) bool { return o.Worker == k.Worker() }
 
 // repeatingKey returns a waiting key of the test whose last few reconciles have all followed the fault.
 func repeatingKey(t *suite.TestRun, matches func(UnfinishedKey) bool) (_ UnfinishedKey, ok bool) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -32,40 +33,41 @@ func objectsAfter(all []*suite.Operation) map[string][]engine.Revision {
 	return objects
 }
 
-// StateDifference describes one way in which the cluster at a failure differs from that of a passing run, or returns "".
+// StateDifference describes one way in which the cluster at a failure differs from that of a passing run, or returns "". It
+// prefers a duplicate object, from which other differences follow, and then the kind that the test has read last.
 func StateDifference(failing, passing *suite.TestRun) string {
-	var readKind string
-	if read := Last(failing.Operations, IsTestRead); read != nil {
-		readKind = read.Object.Kind
+	var firstKind string
+	if o := cmp.Or(DuplicateCreate(failing, passing), Last(failing.Operations, IsTestRead)); o != nil {
+		firstKind = o.Object.Kind
 	}
 	own := objectsAfter(failing.Operations)
 	usual := objectsAfter(counterpart(failing, passing))
 	// Another order is the last resort, because it rarely matters. It still counts, because the IDs of findings depend on that.
-	return cmp.Or(differenceOf(withSortedItems(own), withSortedItems(usual), readKind), differenceOf(own, usual, readKind))
+	return cmp.Or(differenceOf(withSortedItems(own), withSortedItems(usual), firstKind), differenceOf(own, usual, firstKind))
 }
 
 // SeesDifference reports whether a failing test has looked at a kind whose objects differ from those of a passing run, in more
 // than the order of named items. Only the test's last write and its requests since then count.
 func SeesDifference(failing, passing *suite.TestRun) bool {
+	return differingKindsSeen(failing, passing) != nil
+}
+
+// differingKindsSeen returns the kinds for which SeesDifference holds.
+func differingKindsSeen(failing, passing *suite.TestRun) (kinds []string) {
 	own := withSortedItems(objectsAfter(failing.Operations))
 	usual := withSortedItems(objectsAfter(counterpart(failing, passing)))
+	isCompared := map[string]bool{}
 	for _, o := range slices.Backward(OperationsUntilFailure(failing)) {
-		if differenceOfKind(o.Object.Kind, own, usual) != "" {
-			return true
+		kind := o.Object.Kind
+		if !isCompared[kind] && differenceOfKind(kind, own, usual) != "" {
+			kinds = append(kinds, kind)
 		}
+		isCompared[kind] = true
 		if ChangesState(o) {
 			break
 		}
 	}
-	return false
-}
-
-// CreatesWorkload reports whether some operations create a pod, or an object of Kubernetes for which a cluster would.
-func CreatesWorkload(all []*suite.Operation) bool {
-	workloads := []string{"Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job"}
-	return slices.ContainsFunc(all, func(o *suite.Operation) bool {
-		return ChangesState(o) && o.Changes[0].Type == engine.Added && slices.Contains(workloads, o.Object.Kind)
-	})
+	return kinds
 }
 
 // EndAlike reports whether two runs that fail at the same assertion leave the same objects, in any order of named items.
@@ -107,11 +109,13 @@ func fieldDifference(own, usual []engine.Revision) string {
 	for _, r := range usual {
 		left = append(left, fieldsOf(r))
 	}
+	unmatched := slices.Clone(usual)
 	var odd engine.Revision
 	for _, r := range own {
 		fields := fieldsOf(r)
 		if i := slices.IndexFunc(left, func(other map[string]string) bool { return maps.Equal(fields, other) }); i >= 0 {
 			left = slices.Delete(left, i, i+1)
+			unmatched = slices.Delete(unmatched, i, i+1)
 		} else if odd == nil {
 			odd = r
 		}
@@ -122,13 +126,34 @@ func fieldDifference(own, usual []engine.Revision) string {
 	has, wants := fieldsOf(odd), left[0]
 	for _, path := range slices.Concat(slices.Sorted(maps.Keys(wants)), slices.Sorted(maps.Keys(has))) {
 		if has[path] != wants[path] && len(has) > 0 && len(wants) > 0 {
-			return fmt.Sprintf("%s of %s is %.80s instead of %.80s", path, odd.Ref(), shownValue(odd, path, has[path]), shownValue(odd, path, wants[path]))
+			byIndex := fmt.Sprintf("%s of %s is %.80s instead of %.80s", path, odd.Ref(), shownValue(odd, path, has[path]), shownValue(odd, path, wants[path]))
+			return cmp.Or(itemDifference(odd, unmatched[0], path), byIndex)
 		}
 	}
 	if len(has) == 0 {
 		return odd.Ref().String() + " is still terminating"
 	}
 	return odd.Ref().String() + " has not been deleted"
+}
+
+// itemDifference names an item that only one of two objects has in the list through which a path leads, or returns "". By index,
+// one surplus item would show as other values of the items behind it.
+func itemDifference(own, usual engine.Revision, path string) string {
+	list, _, _ := strings.Cut(path, "[")
+	namesIn := func(r engine.Revision) []string {
+		return state.ItemNames(list, jsonobj.List(r.Content(), strings.Split(list, ".")...))
+	}
+	has, wants := namesIn(own), namesIn(usual)
+	if has == nil || wants == nil {
+		return ""
+	}
+	if i := slices.IndexFunc(has, func(name string) bool { return !slices.Contains(wants, name) }); i >= 0 {
+		return fmt.Sprintf("%s of %s has the surplus item %s", list, own.Ref(), has[i])
+	}
+	if i := slices.IndexFunc(wants, func(name string) bool { return !slices.Contains(has, name) }); i >= 0 {
+		return fmt.Sprintf("%s of %s lacks the item %s", list, own.Ref(), wants[i])
+	}
+	return ""
 }
 
 // shownValue returns the value of a field as a finding may print it, which hides the data of a Secret.

@@ -79,3 +79,16 @@ func TestOnlyADifferenceThatTheTestLooksAtCounts(t *testing.T) {
 		racestest.ExpectEqual(t, name+": differs for the ID", StateDifference(failing, passing) != "", true)
 	}
 }
+
+func TestADifferenceNamesTheItemsOfAList(t *testing.T) {
+	with := func(conditions string) []engine.Revision {
+		return []engine.Revision{objectWithConditions{racestest.ModelObject{Object: engine.Ref{Kind: "Order", Name: "web"}, Value: conditions}}}
+	}
+	for conditions, want := range map[string]string{
+		"Held=True,Paid=True,Sent=True": "status.conditions of Order web has the surplus item Held",
+		"Sent=True":                     "status.conditions of Order web lacks the item Paid",
+		"Paid=False,Sent=True":          "status.conditions[0].status of Order web is False instead of True",
+	} {
+		racestest.ExpectEqual(t, conditions, fieldDifference(with(conditions), with("Paid=True,Sent=True")), want)
+	}
+}

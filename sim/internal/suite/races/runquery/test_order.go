@@ -38,10 +38,12 @@ func ReconciledBeforeItsEvent(run []*suite.Operation) *suite.Operation {
 
 // beginsKey reports whether an operation is the first for its key, and reads an object with the name of that key.
 func beginsKey(run []*suite.Operation, o *suite.Operation) bool {
+	return isOfOwnKey(o) && o == First(run, func(other *suite.Operation) bool { return other.Worker == o.Worker })
+}
+
+// isOfOwnKey matches the reads of a reconcile that ask for an object with the name of its key.
+func isOfOwnKey(o *suite.Operation) bool {
 	_, key, _ := strings.Cut(o.Worker, " ")
 	hasNameOfKey := key == o.Object.Name || strings.HasSuffix(key, "/"+o.Object.Name)
-	if key == "" || !hasNameOfKey || o.IsWrite() {
-		return false
-	}
-	return o == First(run, func(other *suite.Operation) bool { return other.Worker == o.Worker })
+	return key != "" && hasNameOfKey && !o.IsWrite()
 }

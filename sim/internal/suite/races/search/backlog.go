@@ -227,7 +227,7 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 // judgeShrunk makes the control runs of a suspect whose shrunk schedule repeats, and enters the result.
 func judgeShrunk(s *suiteSearch, t *loop.T, a *analysis.FailureAnalysis, found *suspect) {
 	stuckWhileShrinking := a.StuckRuns
-	v := classify.Review(a, classify.Judge(a))
+	v := classify.Decide(a, classify.Reviewed).ControlVerdict
 	lacksControlRun := a.StuckRuns > stuckWhileShrinking && !v.ClearsController()
 	mayHideBug := a.LacksResync && v.Class != races.ControllerBug
 	if mayHideBug && !a.IsCutShort {
@@ -271,7 +271,7 @@ func (s *suiteSearch) settleUnprovoked(t *loop.T, found *suspect) {
 	if !repeats {
 		return
 	}
-	v := classify.Review(a, classify.Judge(a))
+	v := classify.Decide(a, classify.Reviewed).ControlVerdict
 	if v.Excuse == "" && !a.IsCutShort {
 		s.add(a, cause.RaceOf(a, v))
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
@@ -44,6 +45,11 @@ func (ClockKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 // Explain implements kinds.FaultKind.
 func (ClockKind) Explain(a *analysis.FailureAnalysis, r *races.Race, _ analysis.ControlVerdict) {
 	explainClock(a, r)
+}
+
+// TrialCounts implements kinds.TrialCounter.
+func (ClockKind) TrialCounts(s *finding.SuiteDetails) (noun string, planned, tried *int) {
+	return "clock fault", &s.ClockTrials, &s.ClocksTried
 }
 
 // NamesCause implements kinds.FaultKind. The cause is the reading of the clock.

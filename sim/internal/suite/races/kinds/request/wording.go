@@ -21,12 +21,12 @@ func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.Cont
 	faulted := cmp.Or(runquery.First(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		runquery.First(all, func(o *suite.Operation) bool { return runquery.HasFault(o) && !o.ByTest() }), runquery.First(all, runquery.HasFault))
 	assertion := races.FailedAssertion(r)
-	failing, passing := a.ScenarioIn(a.Result), a.ScenarioIn(a.Run(a.Plain(a.Schedule)))
+	failing, passing := a.ScenarioIn(a.Result), a.ScenarioIn(a.Reference())
 	surplus := runquery.SurplusCreate(failing, passing)
 	f := races.ForIdentity(a.Failing.Failure)
 	var blamed races.BlamedCode
 	switch {
-	case v.TestOperation != nil && v.RacingWrite == nil && runquery.HasFault(v.TestOperation) && slices.Contains(all, v.TestOperation):
+	case isOvertakenWhileLate(v, all):
 		r.Sides, blamed = a.SidesOf(v.TestOperation, overtaker(all, v.TestOperation, nil)), races.BlameInTest(v.TestOperation.Stack)
 	case v.TestOperation != nil:
 		r.Sides, blamed = a.SidesOf(v.TestOperation, cmp.Or(v.RacingWrite, faulted)), races.BlameInTest(v.TestOperation.Stack)
@@ -57,13 +57,17 @@ func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.Cont
 	blamed.IsController = v.Class == races.ControllerBug
 	// Several triggers may lead to one wrong write, and not each of them decides the class.
 	if omitted := runquery.OmittedWrite(failing, passing); surplus != nil && v.Class != races.TestRace {
-		blamed = races.BlamedCode{Lines: suite.LineAndCaller(surplus.Stack), IsController: true, Detail: "duplicate"}
-		r.Evidence = append(r.Evidence, "once too often, "+runquery.SideOf(all, surplus).String())
+		blamed = races.BlameForDuplicate(surplus)
 	} else if omitted != nil && v.Class == races.Undecided && !v.EndsRight {
 		blamed = races.BlamedCode{Lines: suite.LineAndCaller(omitted.Stack), IsController: true}
 		r.Evidence = append(r.Evidence, "only in a passing run, "+runquery.SideOf(all, omitted).String())
 	}
 	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)
+}
+
+// isOvertakenWhileLate reports whether the test's racing operation is itself late, and the control runs have named no rival.
+func isOvertakenWhileLate(v analysis.ControlVerdict, run []*suite.Operation) bool {
+	return v.TestOperation != nil && v.RacingWrite == nil && runquery.HasFault(v.TestOperation) && slices.Contains(run, v.TestOperation)
 }
 
 // needsOtherBlame reports whether the blame for a faulted operation has no line, or puts a controller's bug in the test.

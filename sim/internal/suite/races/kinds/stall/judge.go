@@ -14,74 +14,155 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// judgeStalls says whose race a failure is whose schedule has stalls.
+// stallRules judge a failure whose schedule has only stalls. The first rule that holds decides.
+var stallRules = []analysis.NamedRule[*stalledFailure]{
+	{Name: "tight limit", Judge: (*stalledFailure).needsLongerLimit},
+	{Name: "parallel tests", Judge: (*stalledFailure).ControlParallel},
+	{Name: "unapplied stall", Judge: (*stalledFailure).hasNoStall},
+	{Name: "rejected write", Judge: (*stalledFailure).failsAtOwnWrite},
+	{Name: "test goes on during the stall", Judge: (*stalledFailure).failsDuringStall},
+	{Name: "missed deadline", Judge: (*stalledFailure).missesOwnDeadline},
+	{Name: "overlap of goroutines", Judge: (*stalledFailure).needsOverlap},
+	{Name: "lost wake-up", Judge: (*stalledFailure).isRepairedByResync},
+	{Name: "only the test is late", Judge: (*stalledFailure).isOnlyTestLate},
+	{Name: "order of two goroutines", Judge: (*stalledFailure).reordersWorkers},
+	{Name: "test looks too early", Judge: (*stalledFailure).isCuredAfterStall},
+	{Name: "test relies on speed", Judge: (*stalledFailure).reliesOnSpeed},
+	{Name: "no evidence", Judge: (*stalledFailure).lacksEvidence},
+}
+
+// A stalledFailure holds what stallRules share.
+type stalledFailure struct {
+	*analysis.FailureAnalysis
+	// passing is the surveyed test without faults, and limit the expiredLimit.
+	passing *suite.TestRun
+	limit   wire.TimerUse
+	stalls  []wire.AppliedStall
+	// over is the end of the last stall.
+	over time.Duration
+}
+
+// judgeStalls applies stallRules.
 func judgeStalls(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	passing := a.TestIn(a.Surveyed(a.Schedule.WithoutFaults()))
-	limit := expiredLimit(a.Failing, passing)
-	if limit.Length > 0 {
-		patient := withLongerLimit(a, limit)
-		if a.GetsFurther(patient) {
-			return judgeTightLimit(a, limit.Length)
-		}
+	f := &stalledFailure{FailureAnalysis: a, passing: passing, limit: expiredLimit(a.Failing, passing), stalls: a.Stalls()}
+	for _, s := range f.stalls {
+		f.over = max(f.over, s.At+s.Delay)
 	}
-	disturbed, isDisturbed := a.ControlParallel()
-	if isDisturbed {
-		return disturbed
+	return analysis.FirstVerdict(stallRules, f)
+}
+
+func testRace(evidence ...string) analysis.ControlVerdict {
+	return analysis.ControlVerdict{Class: races.TestRace, Evidence: evidence}
+}
+
+// needsLongerLimit needs a test that times out, and passes with a longer limit.
+func (f *stalledFailure) needsLongerLimit() (_ analysis.ControlVerdict, holds bool) {
+	if f.limit.Length == 0 || !f.GetsFurther(withLongerLimit(f.FailureAnalysis, f.limit)) {
+		return analysis.ControlVerdict{}, false
 	}
-	stalls := a.Stalls()
-	if len(stalls) == 0 {
-		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"it fails although no goroutine has come to the point of a stall"}}
+	return judgeTightLimit(f.FailureAnalysis, f.limit.Length), true
+}
+
+func (f *stalledFailure) hasNoStall() (_ analysis.ControlVerdict, holds bool) {
+	return analysis.Undecided("it fails although no goroutine has come to the point of a stall"), len(f.stalls) == 0
+}
+
+// failsAtOwnWrite needs a rejection of the test's last write that the passing run lacks.
+func (f *stalledFailure) failsAtOwnWrite() (_ analysis.ControlVerdict, holds bool) {
+	w := runquery.RejectedWrite(f.Failing)
+	if w == nil || runquery.RejectedWrite(f.passing) != nil {
+		return analysis.ControlVerdict{}, false
 	}
-	if w := runquery.RejectedWrite(a.Failing); w != nil && runquery.RejectedWrite(passing) == nil {
-		return a.BlameTest(w, passing, analysis.RejectsOwnWrite)
+	return f.BlameTest(w, f.passing, analysis.RejectsOwnWrite), true
+}
+
+// failsDuringStall needs a test that fails without a timeout while a goroutine is still held, and a sign that the test should wait.
+func (f *stalledFailure) failsDuringStall() (_ analysis.ControlVerdict, holds bool) {
+	switch {
+	case f.limit.Length > 0 || f.Failing.End >= f.over:
+		return analysis.ControlVerdict{}, false
+	case pollsLonger(f.Failing, f.passing):
+		return analysis.ControlVerdict{Excuse: missesDeadline}, true
+	case runquery.HoldsForAll(f.stalls, isOfTestsSetUp):
+		return testRace("the set-up does not wait for its goroutine, and the test fails before that goroutine has begun"), true
 	}
-	var over time.Duration
-	for _, s := range stalls {
-		over = max(over, s.At+s.Delay)
+	return testRace("the test goes on while the goroutine is still late, and passes if it waits for that goroutine"), isCuredByWaiting(f.FailureAnalysis, f.stalls)
+}
+
+// missesOwnDeadline needs the run of oversleeps.
+func (f *stalledFailure) missesOwnDeadline() (_ analysis.ControlVerdict, holds bool) {
+	return analysis.ControlVerdict{Excuse: missesDeadline}, oversleeps(f.FailureAnalysis, f.stalls)
+}
+
+// needsOverlap needs the run of judgeOverlap.
+func (f *stalledFailure) needsOverlap() (_ analysis.ControlVerdict, holds bool) {
+	if f.limit.Length > 0 {
+		return analysis.ControlVerdict{}, false
 	}
-	if limit.Length == 0 && a.Failing.End < over {
-		if pollsLonger(a.Failing, passing) {
-			return analysis.ControlVerdict{Excuse: missesDeadline}
-		}
-		if runquery.HoldsForAll(stalls, isOfTestsSetUp) {
-			return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{"the set-up does not wait for its goroutine, and the test fails before that goroutine has begun"}}
-		}
-		isCured := isCuredByWaiting(a, stalls)
-		if isCured {
-			return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
-		}
+	return judgeOverlap(f.FailureAnalysis, f.passing)
+}
+
+// timeout returns the evidence for a test that times out after the last stall, or nil.
+func (f *stalledFailure) timeout() []string {
+	if f.limit.Length == 0 || f.Failing.End <= f.over {
+		return nil
 	}
-	missesOwnDeadline := oversleeps(a, stalls)
-	if missesOwnDeadline {
-		return analysis.ControlVerdict{Excuse: missesDeadline}
+	return []string{fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", f.limit.Length)}
+}
+
+// isRepairedByResync needs a test that times out, and passes if every key is enqueued again.
+func (f *stalledFailure) isRepairedByResync() (_ analysis.ControlVerdict, holds bool) {
+	if f.timeout() == nil || len(f.Failing.Operations) == 0 || stallsOnlyTest(f.stalls) {
+		return analysis.ControlVerdict{}, false
 	}
-	if limit.Length == 0 {
-		overlap, needsOverlap := judgeOverlap(a, passing)
-		if needsOverlap {
-			return overlap
-		}
+	resynced := f.Resynced(f.Schedule, (f.over+f.Failing.End)/2, wire.ResyncControllerRuntime)
+	return analysis.BlameLostWakeUp(f.timeout()[0]), f.GetsFurther(resynced)
+}
+
+// isOnlyTestLate needs stalls that hold only the test, outside the code under test.
+func (f *stalledFailure) isOnlyTestLate() (_ analysis.ControlVerdict, holds bool) {
+	isInTests := func(s wire.AppliedStall) bool { return !runquery.InCodeUnderTest(s.Stack) }
+	evidence := append(f.timeout(), "only the test is late: it relies on being faster than a goroutine or a timer")
+	return testRace(evidence...), stallsOnlyTest(f.stalls) && runquery.HoldsForAll(f.stalls, isInTests)
+}
+
+// reordersWorkers needs stalls in which one goroutine of the code under test overtakes another, and a failure after their end.
+func (f *stalledFailure) reordersWorkers() (_ analysis.ControlVerdict, holds bool) {
+	isBetweenWorkers := func(s wire.AppliedStall) bool {
+		return s.Overtaker != nil && !s.OnTest && !s.Overtaker.OnTest && runquery.InCodeUnderTest(s.Stack) && runquery.InCodeUnderTest(s.Overtaker.Stack)
 	}
-	v := judgeLastingStall(a, stalls, over, limit.Length)
-	if v.Class != races.Undecided {
-		return v
+	evidence := append(f.timeout(), "two goroutines of the code under test only change their order, and the test fails when both have gone on")
+	bug := analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: evidence}
+	return bug, runquery.HoldsForAll(f.stalls, isBetweenWorkers) && f.Failing.End >= f.over
+}
+
+// mayBeOfTest is false if the code may have to survive any order of calls, and if the test times out as it would after a lost wake-up.
+func (f *stalledFailure) mayBeOfTest() bool {
+	mayLoseWakeUp := f.limit.Length > 0 && !stallsOnlyTest(f.stalls)
+	return !f.Failing.Failure.IsCrash && f.Failing.Failure.Deadlock == nil && !mayLoseWakeUp
+}
+
+// isCuredAfterStall needs a test that fails after the stalls, and passes if it waits.
+func (f *stalledFailure) isCuredAfterStall() (_ analysis.ControlVerdict, holds bool) {
+	isCured := f.mayBeOfTest() && f.Failing.End >= f.over && isCuredByWaiting(f.FailureAnalysis, f.stalls)
+	return testRace("the test passes if it gives the late goroutine the time to catch up"), isCured
+}
+
+// reliesOnSpeed needs the evidenceOfTestRace.
+func (f *stalledFailure) reliesOnSpeed() (_ analysis.ControlVerdict, holds bool) {
+	if !f.mayBeOfTest() {
+		return analysis.ControlVerdict{}, false
 	}
-	if f := a.Failing.Failure; f.IsCrash || f.Deadlock != nil { // the code may have to survive any order of calls
-		return v
+	evidence := evidenceOfTestRace(f.FailureAnalysis, f.stalls, f.passing)
+	return testRace(evidence), evidence != ""
+}
+
+func (f *stalledFailure) lacksEvidence() (_ analysis.ControlVerdict, holds bool) {
+	if evidence := f.timeout(); evidence != nil {
+		return analysis.Undecided(evidence...), true
 	}
-	if limit.Length > 0 && !stallsOnlyTest(stalls) { // the test times out, as it would if the code had lost a wake-up
-		return v
-	}
-	if a.Failing.End >= over {
-		isCured := isCuredByWaiting(a, stalls)
-		if isCured {
-			return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{"the test passes if it gives the late goroutine the time to catch up"}}
-		}
-	}
-	evidence := evidenceOfTestRace(a, stalls, passing)
-	if evidence != "" {
-		return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{evidence}}
-	}
-	return v
+	return analysis.Undecided("the test passes without the stall, and no run shows that waiting would cure it"), true
 }
 
 // isOfTestsSetUp reports whether a stall holds a goroutine that a test file starts in the suite's set-up.
@@ -166,34 +247,4 @@ func visitsOf(name string, test *suite.TestRun) (count int) {
 
 func stallsOnlyTest(stalls []wire.AppliedStall) bool {
 	return !slices.ContainsFunc(stalls, func(s wire.AppliedStall) bool { return !s.OnTest || s.Verb == wire.SyncStart })
-}
-
-// judgeLastingStall judges a failure that waiting does not cure. over is the end of the last stall, and limit is the
-// length of the expiredLimit.
-func judgeLastingStall(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, over, limit time.Duration) analysis.ControlVerdict {
-	var evidence []string
-	if limit > 0 && a.Failing.End > over {
-		timesOut := fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", limit)
-		evidence = append(evidence, timesOut)
-		if len(a.Failing.Operations) > 0 {
-			resynced := a.Resynced(a.Schedule, (over+a.Failing.End)/2, wire.ResyncControllerRuntime)
-			if a.GetsFurther(resynced) && !stallsOnlyTest(stalls) {
-				return analysis.BlameLostWakeUp(timesOut)
-			}
-		}
-	}
-	isInTests := func(s wire.AppliedStall) bool { return !runquery.InCodeUnderTest(s.Stack) }
-	isBetweenWorkers := func(s wire.AppliedStall) bool {
-		return s.Overtaker != nil && !s.OnTest && !s.Overtaker.OnTest && runquery.InCodeUnderTest(s.Stack) && runquery.InCodeUnderTest(s.Overtaker.Stack)
-	}
-	switch {
-	case stallsOnlyTest(stalls) && runquery.HoldsForAll(stalls, isInTests):
-		return analysis.ControlVerdict{Class: races.TestRace, Evidence: append(evidence, "only the test is late: it relies on being faster than a goroutine or a timer")}
-	case runquery.HoldsForAll(stalls, isBetweenWorkers) && a.Failing.End >= over:
-		return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: append(evidence, "two goroutines of the code under test only change their order, and the test fails when both have gone on")}
-	}
-	if evidence == nil {
-		evidence = []string{"the test passes without the stall, and no run shows that waiting would cure it"}
-	}
-	return analysis.ControlVerdict{Class: races.Undecided, Evidence: evidence}
 }

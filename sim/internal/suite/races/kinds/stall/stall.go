@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
@@ -58,6 +59,14 @@ func (StallKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis.
 		return
 	}
 	explainStalls(a, r)
+}
+
+// AvoidsPauses tells package kinds that a pause of the test could keep a stall from having its effect.
+func (StallKind) AvoidsPauses() {}
+
+// TrialCounts implements kinds.TrialCounter.
+func (StallKind) TrialCounts(s *finding.SuiteDetails) (noun string, planned, tried *int) {
+	return "stall", &s.StallTrials, &s.StallsTried
 }
 
 // NamesCause implements kinds.FaultKind.

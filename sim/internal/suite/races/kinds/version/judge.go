@@ -38,8 +38,8 @@ func (VersionKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	return analysis.ControlVerdict{Class: races.TestRace, Evidence: []string{comparesText, same, remedy}}
 }
 
-// judgeController judges a failure in which a controller's operation o is the first difference. classify.Review then
-// withdraws the blame unless the controllers are at rest.
+// judgeController judges a failure in which a controller's operation o is the first difference. The rules of package classify
+// let the blame stand only if the controllers are at rest.
 func judgeController(a *analysis.FailureAnalysis, o *suite.Operation) analysis.ControlVerdict {
 	v := analysis.ControlVerdict{Class: races.Undecided, RacingWrite: o}
 	v.Evidence = []string{comparesText, "a controller is the first to act differently in the two runs"}
