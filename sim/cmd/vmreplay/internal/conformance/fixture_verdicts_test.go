@@ -50,14 +50,17 @@ var realFixtures = []realFixture{
 		folder: "testdata/earlier", env: []string{"FIXED=all"},
 		leftOut: map[string]string{"TestVersionStaysNear": "a real server's own writes decide it at random"},
 	},
+	{folder: "testdata/heldworker", leftOut: map[string]string{"TestChildExistsAfterOneReconcile": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/hostiletext", leftOut: map[string]string{"TestText": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
+	{folder: "testdata/initialsync", env: []string{"FIXED=1"}},
 	{folder: "testdata/latectx", leftOut: map[string]string{"TestLateContext": "it has a race, which the scheduler of stock Go decides at random"}},
 	{folder: "testdata/latestarts", env: []string{"FIXED=1"}},
 	{
 		folder: "testdata/lookalikes", args: []string{"-ginkgo.label-filter=sound || advice"},
 		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},
 	},
+	{folder: "testdata/mockedretry"},
 	{
 		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved|ConversionWebhook|ApplyConverts|StopTimesOut",
 		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
@@ -69,11 +72,19 @@ var realFixtures = []realFixture{
 		},
 	},
 	{folder: "testdata/probes"},
+	{folder: "testdata/providers", leftOut: map[string]string{"TestProviderBecomesReady": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/races", env: []string{"FIXED=all"}},
 	{folder: "testdata/relists", env: []string{"FIXED=1"}},
 	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
 	{folder: "testdata/shardhides", failing: []string{"TestSecond"}},
 	{folder: "testdata/stamps", args: []string{"-ginkgo.skip=the object before"}}, // that spec has a race, which the real clock decides
+	{
+		folder: "testdata/taintback",
+		leftOut: map[string]string{
+			"TestRepairEnds":                 "it has a race, which a real server decides at random",
+			"TestRepairEndsBesideADaemonSet": "it has a race, which a real server decides at random",
+		},
+	},
 	{folder: "testdata/tokensaved", leftOut: map[string]string{"TestOrderGetsTheToken": "it has a race, which a real server decides at random"}},
 	{
 		folder: "testdata/troubles", sample: "JobThatCycles",
@@ -92,6 +103,7 @@ var realFixtures = []realFixture{
 			"TestWantsExistingCluster":        "it would use the cluster of whoever runs it",
 		},
 	},
+	{folder: "testdata/twins", env: []string{"FIXED=1"}},
 }
 
 // selected returns the tests of the sample, or all that can run.

@@ -25,6 +25,7 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 		`the test needs no boundary to fail`,
 		`5 new findings`)
 	expectReleasedIDs(t, "clock", text)
+	expectJudgedTests(t, "clock", text)
 	again, _ := vmreplayTest(t, dir, "--budget=40", "--jobs=1", pkg).expect(exitFailed)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)

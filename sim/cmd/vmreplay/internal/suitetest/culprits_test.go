@@ -15,6 +15,7 @@ func TestOneMapLoopIsOneFinding(t *testing.T) {
 	}
 	first := search()
 	expectReleasedIDs(t, "map loop", first)
+	expectJudgedTests(t, "map loop", first)
 	second := search()
 	if first != second {
 		t.Errorf("two searches differ:\n%s%s", first, second)
@@ -22,9 +23,9 @@ func TestOneMapLoopIsOneFinding(t *testing.T) {
 }
 
 func TestAnAssertionAfterAWaitIsARaceOfTheTest(t *testing.T) {
-	for focus, want := range map[string]string{"with a client": "early: test", "with a cache": "early in a cache: test"} {
+	for _, focus := range []string{"with a client", "with a cache"} {
 		search := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=early", "-ginkgo.focus="+focus, "--budget=4")
-		expectPlanted(t, search.searched(exitFailed), want)
+		expectJudged(t, "early "+focus, search.searched(exitFailed))
 	}
 }
 
@@ -45,6 +46,7 @@ func TestATestThatNeedsItsGoroutinesToOverlapHasARace(t *testing.T) {
 	text, _ := vmreplayTest(t, goroutinesFixture, "--budget=20", "./testdata/overlap").expect(exitFailed,
 		`^1\. "TestCallersShareOneLoad" fails +race of the test`, `merely\s+begin\s+one\s+after\s+another`, `1 new finding`)
 	expectReleasedIDs(t, "overlap", text)
+	expectJudgedTests(t, "overlap", text)
 }
 
 func TestOneVariableIsOneFinding(t *testing.T) {

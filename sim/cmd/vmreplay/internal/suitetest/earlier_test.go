@@ -49,7 +49,7 @@ func withSavedFindings(t *testing.T, r *finding.Report) string {
 
 func TestWhatHasRunBeforeATestIsVaried(t *testing.T) {
 	versions := searchEarlierTwice(t, exitFailed, "FIXED=", "-test.run=Version|Echo", "--budget=24")
-	found := expectPlanted(t, versions, "echo: controller", "text: test")
+	found := expectJudged(t, "versions", versions)
 	expectPlantedNotes(t, versions, "excused: near")
 	const trigger = "the resource version gains a digit"
 	if loaded := found["text"].Narrative; len(loaded) != 1 || !strings.Contains(loaded[0], trigger) {
@@ -57,7 +57,7 @@ func TestWhatHasRunBeforeATestIsVaried(t *testing.T) {
 	}
 
 	leftovers := searchEarlierTwice(t, exitFailed, "FIXED=", "-test.run=NameIsReused", "--budget=12")
-	leftover := expectPlanted(t, leftovers, "leftover: test")["leftover"]
+	leftover := expectJudged(t, "leftover", leftovers)["leftover"]
 	if want := `"TestHeldNoteIsDeleted" runs first`; leftover.Narrative[0] != want {
 		t.Errorf("want the trigger %q, got %q", want, leftover.Narrative)
 	}

@@ -35,6 +35,7 @@ func TestAllWaysToADeadlockAreOneFinding(t *testing.T) {
 	want := atHangLines(t, chain, `bug of the code`, `it also fails "TestRacy`, `1 new finding`)
 	first, _ := simulateHangs(t, "-run=Racy|Sound", "--budget=16").expect(exitFailed, want...)
 	expectReleasedIDs(t, "deadlock", first)
+	expectJudgedTests(t, "deadlock", first)
 	second, _ := simulateHangs(t, "-run=Racy|Sound", "--budget=16", "--jobs=1").expect(exitFailed)
 	if first != second || strings.Contains(first, "TestSound") {
 		t.Errorf("want two equal searches in which no sound test fails:\n%s%s", first, second)

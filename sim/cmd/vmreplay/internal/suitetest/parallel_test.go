@@ -17,6 +17,7 @@ func TestParallelTestsDisturbEachOther(t *testing.T) {
 		`"TestHosts/host17/remove" runs in parallel`, `"TestHosts/host\d+/add" runs first`, `the test passes without\s+"TestHosts/host17/remove"$`,
 		`"TestOrder" fails`, `"TestOrder/group/a" runs first\n +"TestOrder/group/b" runs first\n +the test stalls`, `2 new findings`)
 	expectReleasedIDs(t, "parallel tests", text)
+	expectJudgedTests(t, "parallel tests", text)
 	again, _ := vmreplayTest(t, dir, "--budget=16", "--jobs=1", pkg).expect(exitFailed)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)

@@ -26,7 +26,7 @@ func TestAControllerThatDiesIsABug(t *testing.T) {
 	search := func(flags ...string) string {
 		out, _ := prebuilt(t, dir, crashes, append(flags, "--budget=16", "--fail-on=controller", "--format=json")...).expect(exitFailed)
 		r := reportIn(t, out)
-		expectPlanted(t, r, "exit: controller", "index: controller", "report: controller")
+		expectJudged(t, "crashes", r)
 		return idsOf(r)
 	}
 	if diff := cmp.Diff(search("--jobs=1"), search("--save")); diff != "" {

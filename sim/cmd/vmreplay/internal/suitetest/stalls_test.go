@@ -21,6 +21,7 @@ func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 		`^3\. "TestSleepsAndHopes" fails +race of the test .*\n +Trigger +a goroutine stalls for [5-7]\dms before it takes a lock`,
 		`40 schedules of 5 tests`, `3 new findings`)
 	expectReleasedIDs(t, "stalls", text)
+	expectJudgedTests(t, "stalls", text)
 	if strings.Contains(text, "TestSound") {
 		t.Errorf("a stall has made a sound test fail:\n%s", text)
 	}

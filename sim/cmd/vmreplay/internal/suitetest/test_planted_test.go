@@ -68,7 +68,7 @@ func TestPlantedRacesAreFoundKeptAndFixed(t *testing.T) {
 	dir := t.TempDir()
 	os.CopyFS(dir, os.DirFS(suiteFixture))
 	r := vmreplayTest(t, dir, plantedSuite, "--budget=16", "--jobs=2", "--save").searched(exitFailed)
-	found := expectPlanted(t, r, "conflict: test", "duplicate: controller", "error: controller", "read: test", "watch: controller")
+	found := expectJudged(t, "requests", r)
 	expectReleasedIDs(t, "requests", idsOf(r))
 	if others := found["read"].Race.OtherTests; len(others) != 1 {
 		t.Errorf("want the helper's finding to name its second spec, got %q", others)
@@ -164,7 +164,7 @@ func TestAdviceAndBrokenSpecsAreNoFindings(t *testing.T) {
 
 func TestRacesInTestsOfEveryShape(t *testing.T) {
 	r := vmreplayTest(t, suiteFixture, lookalikeSuite, "-ginkgo.label-filter=order||ordered||text", "--budget=16").searched(exitFailed)
-	found := expectPlanted(t, r, "order: test", "ordered: test", "subtest: test", "text: test")
+	found := expectJudged(t, "shapes of tests", r)
 	expectReleasedIDs(t, "shapes of tests", idsOf(r))
 	for name, predecessor := range map[string]string{"order": "leaves an object behind", "ordered": "prepares"} {
 		if loaded := strings.Join(found[name].Narrative, "\n"); strings.Count(loaded, "runs first") != 1 || !strings.Contains(loaded, predecessor) {

@@ -14,8 +14,8 @@ func TestLastingStallsAreDecidedAndAReplayFinishesThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	const ticks = `"TestCountsTicks" fails +race of the test +(\w+)`
-	text, _ := vmreplayTest(t, dir, "--budget=16", "--fail-on=code", "--save", "./testdata/lasting").expect(exitOK,
-		ticks, `"TestLooksBeforeTheExpiry" fails +race of the test`)
+	text, _ := vmreplayTest(t, dir, "--budget=16", "--fail-on=code", "--save", "./testdata/lasting").expect(exitOK, ticks)
+	expectJudgedTests(t, "lasting stalls", text)
 	if t.Failed() {
 		return
 	}
