@@ -20,7 +20,7 @@ inputs:
     description: The folder in which the command runs, relative to the workspace.
     default: .
   cache:
-    description: Whether to restore and save the builds of vmreplay and of your operator.
+    description: Whether to restore and save the builds of vmreplay and of your operator, and the memory of "test --for".
     default: "true"
   version:
     description: The release tag, commit or branch of vmreplay to install. The default is the revision of this action.
@@ -97,6 +97,20 @@ runs:
     - if: steps.builds.outputs.cache-hit == 'true'
       shell: bash
       run: date +%s >"$(go env GOCACHE)/trim.txt"
+    - id: searches
+      if: inputs.cache != 'false'
+      shell: bash
+      env:
+        RUN: ${{ inputs.run }}
+        ARGS: ${{ inputs.args }}
+        SCOPE: ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }} ${{ inputs.working-directory }}
+      run: '"$GITHUB_ACTION_PATH/searches.sh"'
+    - if: steps.searches.outputs.key
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ steps.settings.outputs.cache }}/searches
+        key: ${{ steps.searches.outputs.key }}
+        restore-keys: ${{ steps.searches.outputs.prefix }}
     - id: run
       shell: bash
       working-directory: ${{ inputs.working-directory }}
@@ -112,3 +126,8 @@ runs:
       with:
         path: ${{ steps.go.outputs.paths }}
         key: ${{ steps.go.outputs.key }}
+    - if: ${{ !cancelled() && steps.searches.outputs.key }}
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ steps.settings.outputs.cache }}/searches
+        key: ${{ steps.searches.outputs.key }}

@@ -76,6 +76,25 @@ step() {
   assert [ ! -s output ]
 }
 
+@test "the action keeps the memory of a search under a new key, whose prefix the next search of that job has too" {
+  export GITHUB_RUN_ATTEMPT=1
+  value_of() { sed -n "s/^$1=//p" output; }
+  local prefix command
+  step searches.sh SCOPE=night RUN='test --for 1m ./...' GITHUB_RUN_ID=7
+  prefix=$(value_of prefix)
+  assert_regex "$(value_of key)" "^${prefix}7-1-"
+  step searches.sh SCOPE=night RUN='test --seed 2' ARGS=$'--for\n2m' GITHUB_RUN_ID=8
+  assert_regex "$(value_of key)" "^${prefix}8-1-"
+  step searches.sh SCOPE=other RUN='test --for=1m' GITHUB_RUN_ID=8
+  assert_regex "$(value_of prefix)" '^vmreplay-searches-'
+  assert_not_equal "$(value_of prefix)" "$prefix"
+  for command in 'test ./...' 'test --for 1m --budget 9' 'test --for 1m --base main' 'test -- ./check --for all' 'try --for 1m'; do
+    step searches.sh SCOPE=night RUN="$command" GITHUB_RUN_ID=9
+    assert_exit 0
+    assert [ ! -s output ]
+  done
+}
+
 @test "the key of Go's caches changes with the dependencies, the command and build flags, not with the code or other flags" {
   mkdir -p module/cmd
   echo 'module a' >module/go.mod
