@@ -11,6 +11,7 @@
 // The subfolders are:
 //
 //   - effect answers for each changed function whether it behaves differently.
+//   - racegate searches the tests that reach the change for races that the base does not have, for vmreplay test --base.
 //   - reach searches for the cases that reach the change.
 //   - specs runs the author's tests on both revisions.
 //

@@ -25,6 +25,8 @@ type declaration struct {
 	container token.Pos
 	// runsSpecs reports that a Go test calls RunSpecs.
 	isSpec, runsSpecs bool
+	// isInHelper reports that a function makes the spec, so that the digest lacks the containers around its calls.
+	isInHelper bool
 	// own holds its tokens. digest also covers its set-up, and what both use of the package's test files.
 	own    []string
 	digest [sha256.Size]byte
@@ -70,6 +72,7 @@ type reader struct {
 	positions *token.FileSet
 	texts     map[string][]byte
 	globals   scope
+	topLevel  []ast.Decl
 	// holdsSpec has each spec, and each node around one.
 	holdsSpec map[ast.Node]bool
 	scanned   map[ast.Node][]string
@@ -112,8 +115,14 @@ func (s scope) define(n ast.Node) bool {
 }
 
 // declarationsIn returns the tests in the test files of a package, given by their names.
-func declarationsIn(texts map[string][]byte) (all []*declaration) {
-	r := &reader{positions: token.NewFileSet(), texts: texts, globals: scope{}, holdsSpec: map[ast.Node]bool{}, scanned: map[ast.Node][]string{}}
+func declarationsIn(texts map[string][]byte) []*declaration { return newReader(texts).read() }
+
+func newReader(texts map[string][]byte) *reader {
+	return &reader{positions: token.NewFileSet(), texts: texts, globals: scope{}, holdsSpec: map[ast.Node]bool{}, scanned: map[ast.Node][]string{}}
+}
+
+func (r *reader) read() (all []*declaration) {
+	texts := r.texts
 	var found [][]ast.Node // each test, after the nodes around it
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		if texts[name] == nil { // this revision lacks the file
@@ -127,6 +136,7 @@ func declarationsIn(texts map[string][]byte) (all []*declaration) {
 		for _, d := range file.Decls {
 			r.globals.define(d)
 		}
+		r.topLevel = append(r.topLevel, file.Decls...)
 		ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
 			if isGoTest(n) {
 				found = append(found, []ast.Node{n})
@@ -174,6 +184,7 @@ func (r *reader) declare(n ast.Node, around []ast.Node) *declaration {
 	d := &declaration{file: at.Filename, first: at.Line, last: r.positions.PositionFor(n.End(), false).Line, own: r.tokens(n), container: n.Pos()}
 	if call, ok := n.(*ast.CallExpr); ok {
 		d.container = around[1].Pos() // the first is the file
+		_, d.isInHelper = around[1].(*ast.FuncDecl)
 		d.isSpec, d.title = true, cmp.Or(source.StringOf(call.Args[0]), types.ExprString(call.Args[0]))
 	} else {
 		d.title = n.(*ast.FuncDecl).Name.Name
@@ -182,16 +193,24 @@ func (r *reader) declare(n ast.Node, around []ast.Node) *declaration {
 	if !d.isSpec {
 		parts = append(parts, r.globals["init"]...)
 	}
-	hash, seen := sha256.New(), map[string]bool{}
-	for parts = append(parts, n); len(parts) > 0; parts = parts[1:] {
+	var words map[string]bool
+	d.digest, words = r.digestOf(append(parts, n), locals)
+	d.runsSpecs = !d.isSpec && words["RunSpecs"]
+	return d
+}
+
+// digestOf covers some nodes and the definitions that they use. It also returns all their words.
+func (r *reader) digestOf(parts []ast.Node, locals scope) (_ [sha256.Size]byte, seen map[string]bool) {
+	hash := sha256.New()
+	seen = map[string]bool{}
+	for ; len(parts) > 0; parts = parts[1:] {
 		for _, word := range r.tokens(parts[0]) {
 			if hash.Write([]byte(word + " ")); !seen[word] {
 				seen[word], parts = true, append(append(parts, locals[word]...), r.globals[word]...)
 			}
 		}
 	}
-	d.digest, d.runsSpecs = [sha256.Size]byte(hash.Sum(nil)), !d.isSpec && seen["RunSpecs"]
-	return d
+	return [sha256.Size]byte(hash.Sum(nil)), seen
 }
 
 // setUp returns what the containers of a spec hold besides specs: the parts that always count, such as a BeforeEach or the

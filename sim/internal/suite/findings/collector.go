@@ -25,11 +25,12 @@ const (
 	NoteUntested     = "untested"
 	NoteExcused      = "excused"
 	NoteAdvice       = "advice"
+	NoteBase         = "base"
 	NoteNotRun       = render.LabelNotRun
 )
 
 // NoteKinds has the order in which notes are printed.
-var NoteKinds = []string{NoteBroken, NoteNoVerdict, NoteUnsettled, NoteUnrepeatable, NoteSaved, NoteUntested, NoteExcused, NoteAdvice}
+var NoteKinds = []string{NoteBroken, NoteNoVerdict, NoteUnsettled, NoteUnrepeatable, NoteSaved, NoteUntested, NoteExcused, NoteAdvice, NoteBase}
 
 // maxNoteMessage is how many characters of a suite's message a note has without --verbose.
 const maxNoteMessage = 120
@@ -51,6 +52,8 @@ type SuiteCollector struct {
 	unsaved error
 	// planned holds the search and the replays that the command has to account for. Conclude turns what is missing into notes.
 	planned *verdict.Record
+	// origins holds what the base of a change says about each race, by its ID. It is nil in a search without a base.
+	origins map[string]RaceOrigin
 }
 
 // A failingRun is attached to each finding that can be run again.
@@ -89,6 +92,7 @@ func (l *SuiteCollector) noteExcuse(f races.Failed) {
 
 // addRace enters and stores a race that the search has found.
 func (l *SuiteCollector) addRace(r *races.Race) {
+	origin, hasOrigin := l.origins[r.ID]
 	r = l.underSavedID(r)
 	f, file := Finding(l.Built, r), racefile.Of(l.Built, r)
 	f.Race.Culprits = r.Culprits
@@ -98,7 +102,7 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	case i >= 0: // its saved schedule fails too, so the file stays
 		f.File, f.Notes = l.report.Findings[i].File, append(f.Notes, "saved in "+l.report.Findings[i].File)
 		l.report.Findings = slices.Delete(l.report.Findings, i, i+1)
-	case l.Judging.Save && races.IsOfFailingTest(r): // a probe only asks a question, so the user saves it by its ID
+	case l.Judging.Save && races.IsOfFailingTest(r) && !origin.isOld(): // a probe only asks a question, so the user saves it by its ID
 		f.File = l.save(file)
 	case err != nil:
 		f.Replay, f.Notes = l.report.Suite.Command, append(f.Notes, "no command will know the ID, because the cache cannot be written: "+err.Error())
@@ -108,6 +112,9 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	f.Race.IsAdvice = r.Schedule.Probe != nil && f.File == "" && l.fileOf(r.ID) == nil
 	if r.IsUnfinished && i < 0 {
 		l.doubtUnfinished(f)
+	}
+	if hasOrigin && i < 0 {
+		l.applyOrigin(f, origin)
 	}
 	l.add(f, failingRun{l.Built, r})
 }

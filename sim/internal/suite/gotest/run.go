@@ -26,6 +26,8 @@ type Options struct {
 	findings.Judging
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
+	// Base is the value of --base.
+	Base string
 	// ShardFile and the values of --divide and --undivided matter only to a shard.
 	ShardFile                 shardmerge.Options
 	DivideFlag, UndividedFlag []string

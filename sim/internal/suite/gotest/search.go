@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
@@ -25,56 +26,113 @@ import (
 
 // Search builds the suites, replays their saved findings, and searches their tests. After a signal it returns what it has.
 func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchText, error) {
+	s, release, err := BeginSearch(ctx, o, l, o.Args)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	searched, err := s.Run(ctx, s.Suites, nil)
+	if err != nil {
+		return nil, err
+	}
+	return s.Conclude(ctx, searched), nil
+}
+
+// A BuiltSearch is a search whose suites are built. Search shows the order of its steps.
+type BuiltSearch struct {
+	// Suites holds the suites of the command. Collectors has one for each, and then those that only replay saved findings.
+	Suites     []*suite.BuiltSuite
+	Collectors []*findings.SuiteCollector
+
+	options Options
+	limits  findings.Limits
+	total   session.GoTestRecord
+	took    time.Duration
+}
+
+// BeginSearch builds the suites, and replays their saved findings. args are o.Args, or those with fewer packages.
+func BeginSearch(ctx context.Context, o Options, l findings.Limits, args []string) (_ *BuiltSearch, release func(), _ error) {
 	o.ReplaysSaved = l.Shard <= 1
-	built, release, err := launch.BuildInSession(ctx, &o.Options)
+	build := o.Options
+	build.Args = args
+	built, release, err := launch.BuildInSession(ctx, &build)
 	if errors.Is(err, launch.ErrOnlyOrdinary) && !o.Simulate {
 		// Only the end of the user's command shows that none of its go test commands has a suite.
 		if o.Command != nil {
 			console.Say(o.Stderr, "the command runs again to build its ordinary tests for the search; --simulate saves the first run")
 		}
-		o.ImpliesSimulation = true
-		built, release, err = launch.BuildInSession(ctx, &o.Options)
+		build.ImpliesSimulation = true
+		built, release, err = launch.BuildInSession(ctx, &build)
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	defer release()
-	all, err := findings.Open(&o.Judging, built.Session, built.Suites)
+	s := &BuiltSearch{Suites: built.Suites, options: o, limits: l, total: built.Total}
+	if err := s.openCollectors(ctx, built); err != nil {
+		release()
+		return nil, nil, err
+	}
+	return s, release, nil
+}
+
+func (s *BuiltSearch) openCollectors(ctx context.Context, built *launch.BuiltSession) error {
+	all, err := findings.Open(&s.options.Judging, built.Session, built.Suites)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	for i := range built.Suites {
-		all[i].PlanSearch()
-	}
-	if l.Shards > 1 {
+	s.Collectors = all
+	if s.limits.Shards > 1 {
 		findings.RecordSources(all[:len(built.Suites)])
 	}
 	if built.Gap != "" {
 		all[0].NoteGap(built.Gap)
 	}
-	if o.ReplaysSaved {
-		err = errors.Join(findings.ReplaySaved(ctx, all), findings.NoteOutsideSuites(built.Session, all, built.Total.Omissions))
+	if !s.options.ReplaysSaved {
+		return nil
 	}
-	if err != nil {
-		return nil, err
+	return errors.Join(findings.ReplaySaved(ctx, all), findings.NoteOutsideSuites(built.Session, all, built.Total.Omissions))
+}
+
+// Run searches targets, which has an entry for each of s.Suites: that suite, a copy with narrower filters, or nil to leave it out.
+// The reports have the same positions.
+func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, changed []races.ChangedLines) ([]*races.SuiteReport, error) {
+	var positions []int
+	var chosen []*suite.BuiltSuite
+	for i, target := range targets {
+		if target != nil {
+			s.Collectors[i].PlanSearch()
+			positions = append(positions, i)
+			chosen = append(chosen, target)
+		}
+	}
+	reports := make([]*races.SuiteReport, len(targets))
+	if len(chosen) == 0 {
+		return reports, nil
 	}
 	began := time.Now()
-	searched, err := searchFor(ctx, &o, l, built.Suites)
-	if err != nil {
-		return nil, err
+	searched, err := searchFor(ctx, &s.options, s.limits, chosen, changed)
+	s.took = time.Since(began)
+	if err == nil && ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
+		err = nothingToSearch(chosen)
 	}
-	took := time.Since(began)
 	for i, r := range searched {
-		all[i].AddSearch(r, l, ctx.Err() != nil, o.searchCommand)
-		sayYields(&o, r)
-		all[i].RecordDuration(took, l)
+		reports[positions[i]] = r
 	}
-	if ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
-		return nil, nothingToSearch(built.Suites)
+	return reports, err
+}
+
+// Conclude returns the outcome of the reports of Run.
+func (s *BuiltSearch) Conclude(ctx context.Context, reports []*races.SuiteReport) *summary.SearchText {
+	for i, r := range reports {
+		if r == nil {
+			continue
+		}
+		s.Collectors[i].AddSearch(r, s.limits, ctx.Err() != nil, s.options.searchCommand)
+		sayYields(&s.options, r)
+		s.Collectors[i].RecordDuration(s.took, s.limits)
 	}
-	all[0].NoteNotRun(built.Total)
-	out := summary.OfSearch(findings.Conclude(ctx, &o.Judging, all))
-	return out, nil
+	s.Collectors[0].NoteNotRun(s.total)
+	return summary.OfSearch(findings.Conclude(ctx, &s.options.Judging, s.Collectors))
 }
 
 // nothingToSearch names the filters, because a Makefile or a variable may have added some that the user has not typed.
@@ -121,7 +179,7 @@ func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (
 	return summary.OfSearch(out), nil
 }
 
-func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite) ([]*races.SuiteReport, error) {
+func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite, changed []races.ChangedLines) ([]*races.SuiteReport, error) {
 	console.Say(o.Stderr, "searching "+render.Plural(len(built), "suite"))
 	ctx, release := stop.WithOvertime(ctx, l.For)
 	defer release()
@@ -130,11 +188,11 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suit
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
-	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Found: announce}
+	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Changed: changed, Found: announce}
 	if l.For > 0 {
 		settings.Deadline = began.Add(l.For)
 	}
-	if l.Budget == 0 {
+	if l.Budget == 0 && o.Base == "" { // what earlier searches have tried on other code must not wait in the search of a change
 		var save func()
 		settings.Memories, save = openMemories(o, built)
 		defer save()
@@ -157,6 +215,9 @@ func (o *Options) searchCommand(l findings.Limits) string {
 		limit = fmt.Sprint("--for ", l.For)
 	}
 	command := fmt.Sprintf("vmreplay test %s %s", limit, o.repeatFlags())
+	if o.Base != "" {
+		command += " --base " + shellword.Quote(o.Base)
+	}
 	if l.Probes {
 		command += " --probes"
 	}

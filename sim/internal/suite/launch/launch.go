@@ -44,6 +44,8 @@ type Options struct {
 	// alsoSimulated holds further folders for packages.SimulationScope.Listed.
 	alsoSimulated []string
 	needsDetector bool
+	// replaced is process.replaced.
+	replaced map[string][]byte
 }
 
 // RunTests runs go test or the user's command, and returns its exit code. The session holds the records of the tests until
@@ -100,7 +102,7 @@ func begin(ctx context.Context, o *Options, m session.SessionMode) (_ *process, 
 		end()
 		s.Remove()
 	}
-	p := &process{ProcessStarter: child.ProcessStarter{Streams: o.Streams}, session: s, ownFlags: o.OwnFlags}
+	p := &process{ProcessStarter: child.ProcessStarter{Streams: o.Streams}, session: s, ownFlags: o.OwnFlags, replaced: o.replaced}
 	p.Env, err = s.Environment(session.LeaveShim(o.Env))
 	if err != nil {
 		release()

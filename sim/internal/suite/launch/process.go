@@ -16,6 +16,8 @@ type process struct {
 	ownFlags []string
 	// observed holds the files that make the ordinary binaries of go test -c record their runs, by path.
 	observed map[string][]byte
+	// replaced holds the files that the build of the suites takes in place of those on disk, by path.
+	replaced map[string][]byte
 	// listed holds the packages of the go test command that this process stands in for.
 	listed []packages.GoListEntry
 }

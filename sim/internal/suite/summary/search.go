@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 )
 
-// maxNotes is how many notes of one kind are printed without --verbose. Those on saved findings are all printed.
+// maxNotes is how many notes of one kind are printed without --verbose. Those on saved findings and on the base are all printed.
 const maxNotes = 3
 
 // A SearchText is the outcome of a search or a replay, with its text.
@@ -73,7 +73,8 @@ func (out *SearchText) details() (all []render.Section) {
 	isVerbose := out.Judging.Layout.Verbose
 	for _, kind := range findings.NoteKinds {
 		texts := out.notes(kind)
-		if more := len(texts) - maxNotes; more > 1 && kind != findings.NoteSaved && kind != findings.NoteUntested && !isVerbose {
+		printsAll := isVerbose || kind == findings.NoteSaved || kind == findings.NoteUntested || kind == findings.NoteBase
+		if more := len(texts) - maxNotes; more > 1 && !printsAll {
 			texts = append(texts[:maxNotes], fmt.Sprintf("%d more, which --verbose prints", more))
 		}
 		for _, text := range texts {
@@ -111,7 +112,7 @@ func (out *SearchText) notes(kind string) []string {
 	texts := map[bool][]string{}
 	for _, r := range out.Reports {
 		for _, n := range r.Suite.Notes {
-			if len(out.Reports) > 1 && kind != findings.NoteNotRun && kind != findings.NoteUntested {
+			if len(out.Reports) > 1 && kind != findings.NoteNotRun && kind != findings.NoteUntested && kind != findings.NoteBase {
 				n.Text = r.Path + ": " + n.Text
 			}
 			if decides := findings.IsObjection(n); n.Kind == kind {

@@ -70,6 +70,8 @@ func (out *SearchText) nothing() string {
 		return "no finding; see the advice above"
 	case out.notes(findings.NoteAdvice) != nil:
 		return "no replayed finding fails; see the advice above"
+	case !out.hasSearched() && out.notes(findings.NoteBase) != nil:
+		return "nothing was searched, because no test reaches the change"
 	case !out.hasSearched():
 		return "no replayed finding fails"
 	case out.hasNothingToVary():

@@ -14,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/racegate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
@@ -37,6 +38,7 @@ type suiteFlags struct {
 	// session holds the flags that other searches have too.
 	session               explore.Session
 	shard, replay, format string
+	base                  string
 	save, strict          bool
 	// out, divide and undivided are for the shards of a plain run.
 	out               string
@@ -45,8 +47,9 @@ type suiteFlags struct {
 
 func addSuiteFlags(a *cli.App, c *cobra.Command, s *suiteFlags) {
 	f := c.Flags()
-	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer; without --budget, it continues the earlier searches")
+	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer; without --budget and --base, it continues the earlier searches")
 	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many schedules for each suite; a schedule runs each selected test once")
+	f.StringVar(&s.base, "base", "", "search only the tests that reach the change since this git `revision`, and fail only for a finding that the revision does not have")
 	f.BoolVar(&s.limits.Probes, "probes", false, "add probes to a search, which look for missing watches and stuck deletions; their findings are advice")
 	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
 	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a search, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
@@ -90,7 +93,9 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
 	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "divide", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
-	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes")
+	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes", "base")
+	reject(s.base == "", "expected a git revision such as main, found nothing", "base")
+	reject(s.base != "", "--base searches only a part of the tests: leave out one of the two flags", "shard", "update-baseline")
 	if err == nil && f.Changed("shard") && s.searches() {
 		s.limits.Shard, s.limits.Shards, err = cli.ParseShard(s.shard)
 		reject(s.limits.Budget < s.limits.Shards && s.limits.Budget > 0, fmt.Sprintf("expected a schedule for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
@@ -125,6 +130,7 @@ func testSuites(a *cli.App, f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (
 			return err
 		}
 	}
+	o.Base = s.base
 	o.Save = s.save
 	o.Strict = s.strict
 	if s.format != cli.SearchFormats[0].Name { // a program reads standard output
@@ -148,6 +154,8 @@ func testSuites(a *cli.App, f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (
 func testInMode(ctx context.Context, a *cli.App, o gotest.Options, s *suiteFlags) (err error) {
 	var out *summary.SearchText
 	switch {
+	case s.base != "":
+		out, err = racegate.Search(ctx, o, s.limits)
 	case s.searches():
 		out, err = gotest.Search(ctx, o, s.limits)
 	case s.replay != "":

@@ -18,8 +18,10 @@ func (p PackageLister) ListWithDeps(ctx context.Context, flags, patterns []strin
 		return nil, err
 	}
 	graph := importGraph{}
+	folders := map[string]string{}
 	for _, l := range all {
 		graph[l.ImportPath] = l.Imports
+		folders[l.ImportPath] = l.Dir
 	}
 	all = slices.DeleteFunc(all, func(l GoListEntry) bool { return l.DepOnly })
 	for i, l := range all {
@@ -27,6 +29,9 @@ func (p PackageLister) ListWithDeps(ctx context.Context, flags, patterns []strin
 			reached := map[string]bool{}
 			graph.addDependencies(reached, l.ImportPath)
 			all[i].Deps = slices.Sorted(maps.Keys(reached))
+			for _, dependency := range all[i].Deps {
+				all[i].Folders = append(all[i].Folders, folders[dependency])
+			}
 		}
 	}
 	sortByPatterns(all, patterns)

@@ -25,6 +25,8 @@ type GoListEntry struct {
 	DepOnly                        bool
 	Error                          *struct{}
 	DepsErrors                     []struct{}
+	// Folders holds the folder of each of Deps. Only ListWithDeps sets it.
+	Folders []string
 }
 
 func (l GoListEntry) hasErrors() bool { return l.Error != nil || l.DepsErrors != nil }

@@ -1,0 +1,277 @@
+package suitetest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
+)
+
+// The function Later has a race, which TestLater shows. The function Now has none.
+const (
+	storeCode = `package store
+
+import (
+	"sync"
+	"time"
+)
+
+type Store struct {
+	mu    sync.Mutex
+	names []string
+}
+
+func (s *Store) add(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.names = append(s.names, name)
+}
+
+func (s *Store) Count() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.names)
+}
+
+func (s *Store) Later(name string) {
+	go s.add(name)
+	time.Sleep(50 * time.Millisecond)
+}
+
+func (s *Store) Now(name string) {
+	s.add(name + "")
+}
+`
+	storeTests = `package store
+
+import "testing"
+
+func TestLater(t *testing.T) {
+	var s Store
+	s.Later("web")
+	if s.Count() == 0 {
+		t.Error("Later has added nothing")
+	}
+}
+
+func TestNow(t *testing.T) {
+	var s Store
+	s.Now("web")
+	if s.Count() != 1 {
+		t.Error("Now has added nothing")
+	}
+}
+`
+	soundNow = `s.add(name + "")`
+	racyNow  = "go func() { s.mu.Lock(); s.names = []string{name}; s.mu.Unlock() }()\n\ttime.Sleep(time.Millisecond)"
+)
+
+// A gatedRepository is a git repository whose module is in the folder op.
+type gatedRepository struct {
+	t    *testing.T
+	root string
+}
+
+func storeRepository(t *testing.T) gatedRepository {
+	c := gatedRepository{t, t.TempDir()}
+	write(t, c.module(), map[string]string{
+		"go.mod": "module example.com/op\n\ngo 1.25.0\n", "README.md": "words\n",
+		"vmreplay.yaml":  "apiVersion: vmreplay/v1alpha1\nkind: Project\nsimulate: [./store]\n",
+		"store/store.go": storeCode, "store/store_test.go": storeTests,
+	})
+	c.git("init", "--initial-branch=main")
+	c.commit()
+	return c
+}
+
+func (c gatedRepository) module() string { return filepath.Join(c.root, "op") }
+
+func (c gatedRepository) git(args ...string) string {
+	c.t.Helper()
+	cmd := exec.Command("git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"}, args...)...)
+	cmd.Dir = c.root
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		c.t.Fatalf("git %s: %v\n%s", args, err, out)
+	}
+	return string(out)
+}
+
+func (c gatedRepository) commit() {
+	c.git("add", "--all")
+	c.git("commit", "--message=change")
+}
+
+func (c gatedRepository) edit(file, old, replacement string) {
+	c.t.Helper()
+	text := contentOf(c.t, filepath.Join(c.module(), file))
+	if !strings.Contains(text, old) {
+		c.t.Fatalf("%s: expected the text %q", file, old)
+	}
+	write(c.t, c.module(), map[string]string{file: strings.Replace(text, old, replacement, 1)})
+}
+
+// gate runs the search of a change, and returns its standard output. A space in a pattern also matches the break of a line.
+func (c gatedRepository) gate(code int, patterns ...string) string {
+	c.t.Helper()
+	for i := range patterns {
+		patterns[i] = strings.ReplaceAll(patterns[i], " ", `\s+`)
+	}
+	index := filepath.Join(c.root, ".git/index")
+	before := contentOf(c.t, index)
+	stdout, _ := vmreplayTest(c.t, c.module(), "--budget=12", "--base=main", "./...").expect(code, patterns...)
+	if contentOf(c.t, index) != before {
+		c.t.Error("the search has changed the index")
+	}
+	return stdout
+}
+
+func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
+	t.Run("a change that no suite reaches", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("README.md", "words", "other words")
+		c.edit("store/store.go", "type Store", "// A comment\ntype Store")
+		c.gate(exitOK, `^done nothing was searched`, `has 2 files, and reaches no test of 1 suite`)
+	})
+	t.Run("an old race in edited code", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store.go", "go s.add(name)", "// moved\n\tgo s.add(name + name)")
+		c.gate(exitOK, `^known \w+, .*TestLater`, `^done 0 new findings, 1 known`, `1 of the 2 tests of ./store: 0 new or edited, and 1 more`)
+	})
+	t.Run("a new race", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store.go", soundNow, racyNow)
+		first := c.gate(exitFailed, `^1\. "TestNow" fails`, `it is new: on main`, `^done 1 new finding, 0 known`)
+		if second := c.gate(exitFailed); second != first {
+			t.Errorf("two searches differ:\n%s%s", first, second)
+		}
+		if status := c.git("status", "--porcelain", "--ignored"); status != " M op/store/store.go\n" {
+			t.Errorf("expected only the user's edit, found\n%s", status)
+		}
+	})
+	t.Run("a new test with an old race", func(t *testing.T) {
+		c := storeRepository(t)
+		const again = "func TestAgain(t *testing.T) {\n\tvar s Store\n\ts.Later(\"db\")\n\tif s.Count() < 1 {\n\t\tt.Error(\"empty\")\n\t}\n}\n\n"
+		c.edit("store/store_test.go", "func TestNow", again+"func TestNow")
+		c.gate(exitFailed, `^1\. "TestAgain" fails`, `1 of the 3 tests of ./store: 1 new or edited`)
+	})
+	t.Run("a base that does not build", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store.go", "go s.add(name)", "go s.add(missing)")
+		c.commit()
+		c.edit("store/store.go", "missing", "name")
+		c.gate(exitInconclusive, `undefined: missing`, `may or may not be new: on main`, `^done no verdict`)
+	})
+	t.Run("bad input", func(t *testing.T) {
+		c := storeRepository(t)
+		vmreplayTest(t, c.module(), "--budget=1", "--base=mian").expect(exitBadInput, `--base: expected a git revision, found "mian"`)
+		vmreplayTest(t, c.module(), "--base=main").expect(exitBadInput, `--base: expected a search`)
+		vmreplayTest(t, c.module(), "--for=1m", "--base=main", "--shard=1/2").expect(exitBadInput, `--shard: --base searches only a part`)
+		vmreplayTest(t, t.TempDir(), "--for=1m", "--base=main").expect(exitBadInput, `--base: .*expected a folder in a git repository`)
+	})
+}
+
+func TestANewSpecThatExposesAnOldRace(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: links an envtest suite six times")
+	}
+	const specs = "accounts/accounts_test.go"
+	for spec, code := range map[string]int{"publishes its region": exitOK, "gets the pull secret of its registry": exitFailed} {
+		c := gatedRepository{t, t.TempDir()}
+		if err := os.CopyFS(filepath.Join(c.module(), "accounts"), os.DirFS(filepath.Join(suiteFixture, "testdata/races"))); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"go.mod", "go.sum"} {
+			write(t, c.module(), map[string]string{name: contentOf(t, filepath.Join(suiteFixture, name))})
+		}
+		whole := contentOf(t, filepath.Join(c.module(), specs))
+		c.edit(specs, regexp.MustCompile(`(?s)\tIt\("`+spec+`".*?\n\t}\)\n`).FindString(whole), "")
+		c.git("init", "--initial-branch=main")
+		c.commit()
+		write(t, c.module(), map[string]string{specs: whole})
+		c.gate(code, `1 of the 6 tests`, `the change's test exposes an old race`)
+	}
+}
+
+// runStep runs a script of the workflow that init has written, with a smaller search.
+func (c gatedRepository) runStep(name, temp string) testRun {
+	c.t.Helper()
+	var workflow struct {
+		Jobs map[string]struct {
+			Steps []struct {
+				Name, Run string
+				Dir       string `json:"working-directory"`
+			}
+		}
+	}
+	if err := yaml.Unmarshal([]byte(contentOf(c.t, filepath.Join(c.root, ".github/workflows/vmreplay-op.yaml"))), &workflow); err != nil {
+		c.t.Fatal(err)
+	}
+	for _, step := range workflow.Jobs["vmreplay"].Steps {
+		if step.Name != name {
+			continue
+		}
+		script := strings.NewReplacer("--for 2m", "--for 2m --budget 12", "--for 15m", "--for 2s").Replace(step.Run)
+		cmd := exec.Command("bash", "-eo", "pipefail", "-c", `vmreplay() { "$PROGRAM" "$@"; }; `+script)
+		cmd.Dir = filepath.Join(c.root, step.Dir)
+		cmd.Env = append(cmd.Environ(), "PROGRAM="+binary, "RUNNER_TEMP="+temp, "XDG_CACHE_HOME="+temp+"/cache",
+			"GITHUB_STEP_SUMMARY="+temp+"/summary.md", "GITHUB_OUTPUT="+temp+"/output")
+		return testRun{cmd, c.t}
+	}
+	c.t.Fatalf("expected the step %q", name)
+	return testRun{}
+}
+
+// pullRequest merges the branch change into main, and returns the shallow clone that the workflow asks for.
+func (c gatedRepository) pullRequest() gatedRepository {
+	c.git("switch", "--force-create", "merge", "main")
+	c.git("merge", "--no-ff", "--no-edit", "change")
+	clone := gatedRepository{c.t, c.t.TempDir()}
+	clone.git("clone", "--depth=2", "file://"+c.root, ".")
+	c.git("switch", "change")
+	return clone
+}
+
+func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
+	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("GOCACHE", strings.TrimSpace(string(goCache))) // the runner has a cache of its own
+	const gate = "Races that the pull request adds"
+	c, runner := storeRepository(t), t.TempDir()
+	vmreplay(t, c.module(), "init", "--suites").expect(exitOK)
+	c.commit()
+	c.git("switch", "--create", "change")
+	c.edit("store/store.go", soundNow, racyNow)
+	c.commit()
+
+	red := c.pullRequest()
+	red.runStep("Envtest suites", runner).expect(exitOK)
+	red.runStep(gate, runner).expect(exitFailed, `^::error file=op/store/store(_test)?\.go,line=\d\d,`)
+	if summary := contentOf(t, filepath.Join(runner, "summary.md")); !strings.Contains(summary, "1 new, 0 known") {
+		t.Errorf("expected one new finding in the summary, found\n%s", summary)
+	}
+	red.runStep("Collect the findings", runner).expect(exitOK)
+	uploaded, _ := filepath.Glob(filepath.Join(runner, "findings/*.yaml"))
+	if len(uploaded) != 1 {
+		t.Fatalf("expected one file to upload, found %q", uploaded)
+	}
+	vmreplay(t, c.module(), "test", "--replay", uploaded[0]).expect(exitFailed, "Now has added nothing")
+
+	c.edit("store/store.go", racyNow, "s.add(name)")
+	c.commit()
+	green := c.pullRequest()
+	green.runStep(gate, runner).expect(exitOK)
+
+	_, _ = green.runStep("Races in all tests", runner).Output() // a loaded machine may find nothing in so short a time
+	if memories, _ := filepath.Glob(filepath.Join(runner, "cache/vmreplay/searches/*/*.json")); len(memories) != 1 {
+		t.Errorf("expected the night to leave one memory, found %q", memories)
+	}
+}

@@ -1,0 +1,174 @@
+package racegate
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// A change is the difference between the working tree and its base. Its paths are absolute, and have no symbolic links.
+type change struct {
+	repository *revision.Repository
+	base       *revision.Copy
+	files      []string
+	// lines holds the changed lines of the Go files that are neither tests nor vendored.
+	lines revision.Lines
+	// modules holds the results of codeOf.
+	modules map[string]*coverage.ChangedCode
+}
+
+// openChange copies the commit at which the working directory's repository has left a revision. The caller removes that copy.
+func openChange(ctx context.Context, name string) (*change, error) {
+	repository, err := revision.Open(ctx, userfile.Absolute("."))
+	if err != nil {
+		return nil, err
+	}
+	fork, err := repository.ForkPoint(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	c := &change{repository: repository, modules: map[string]*coverage.ChangedCode{}}
+	if c.base, err = repository.Copy(ctx, fork); err != nil {
+		return nil, err
+	}
+	if c.files, err = c.base.ChangedFiles(ctx); err == nil {
+		_, c.lines, err = c.base.ChangedLines(ctx)
+	}
+	if err != nil {
+		c.base.Remove()
+		return nil, err
+	}
+	return c, nil
+}
+
+// codeOf maps the change to the functions of a module.
+func (c *change) codeOf(ctx context.Context, module string) (_ *coverage.ChangedCode, err error) {
+	if c.modules[module] == nil {
+		c.modules[module], err = coverage.ReadChange(ctx, c.base, module)
+	}
+	return c.modules[module], err
+}
+
+// settingsFiles decide how the packages below their folder are built or simulated.
+var settingsFiles = []string{"go.mod", "go.work", project.Name}
+
+// filesReaching returns the changed files that a suite links or may read. words are its arguments and variables, which may have paths.
+func (c *change) filesReaching(s launch.ListedSuite, words []string) []string {
+	dir := userfile.RealPath(s.Dir)
+	linked := c.ownFolders(s.Linked)
+	named := source.PathElements{}
+	named.AddText(strings.Join(words, " "))
+	for _, folder := range linked {
+		for _, file := range source.Package(folder) {
+			if !isVendored(file) {
+				named.AddFile(file)
+			}
+		}
+	}
+	for name := range testFilesIn(dir) {
+		named.AddFile(filepath.Join(dir, name))
+	}
+	return slices.DeleteFunc(slices.Clone(c.files), func(file string) bool { return !c.reaches(file, dir, linked, named) })
+}
+
+// reaches decides about one file, for the suite in dir.
+func (c *change) reaches(file, dir string, linked []string, named source.PathElements) bool {
+	folder := filepath.Dir(file)
+	isGo := filepath.Ext(file) == ".go"
+	switch {
+	case source.IsTest(file):
+		return folder == dir
+	case isGo && slices.Contains(linked, folder):
+		return len(c.lines[file]) > 0 || isVendored(file)
+	case isGo: // a test may compile a program
+		return isBelow(file, filepath.Join(dir, "testdata"))
+	case slices.Contains(settingsFiles, filepath.Base(file)):
+		return slices.ContainsFunc(linked, func(other string) bool { return isBelow(other, folder) })
+	}
+	mayBeEmbedded := slices.ContainsFunc(linked, func(other string) bool { return isBelow(file, other) })
+	return mayBeEmbedded || named.LeadTo(dir, file)
+}
+
+// ownFolders returns those of some folders that are in the repository. The import "C" has no folder.
+func (c *change) ownFolders(all []string) (own []string) {
+	for _, folder := range all {
+		if resolved := userfile.RealPath(folder); folder != "" && isBelow(resolved, c.repository.Root) {
+			own = append(own, resolved)
+		}
+	}
+	slices.Sort(own)
+	return slices.Compact(own)
+}
+
+// linesIn returns the changed lines of some files of a module, and the lines of the edited tests of the package in dir.
+func (c *change) linesIn(module string, files []string, dir string, edits specs.TestEdits) (all []races.ChangedLines) {
+	for _, file := range files {
+		for _, span := range c.lines[file] {
+			all = append(all, races.ChangedLines{File: relative(module, file), First: min(span.First, span.Last), Last: max(span.First, span.Last)})
+		}
+	}
+	for _, test := range edits.Tests {
+		if test.IsEdited {
+			all = append(all, races.ChangedLines{File: relative(module, filepath.Join(dir, test.File)), First: test.First, Last: test.Last})
+		}
+	}
+	return all
+}
+
+// folderOnBase returns the folder of a package's tests in the base, or "" if the base has none. It follows a package that has moved,
+// by the names of the test files that the change removes.
+func (c *change) folderOnBase(dir string) string {
+	if same := c.base.Path(dir); len(testFilesIn(same)) > 0 {
+		return same
+	}
+	own := testFilesIn(dir)
+	best := ""
+	matches := map[string]int{}
+	for _, file := range c.files {
+		if own[filepath.Base(file)] == nil || userfile.Exists(file) {
+			continue
+		}
+		folder := filepath.Join(c.base.Dir, relative(c.repository.Root, filepath.Dir(file)))
+		matches[folder]++
+		if matches[folder] > matches[best] {
+			best = folder
+		}
+	}
+	return best
+}
+
+// testFilesIn returns the test files of a folder by their names.
+func testFilesIn(dir string) map[string][]byte {
+	texts := map[string][]byte{}
+	entries, _ := os.ReadDir(dir) // a missing folder has no tests
+	for _, entry := range entries {
+		if source.IsTest(entry.Name()) {
+			texts[entry.Name()], _ = os.ReadFile(filepath.Join(dir, entry.Name())) // the build reports a file that it cannot read
+		}
+	}
+	return texts
+}
+
+func isVendored(file string) bool { return strings.Contains(filepath.ToSlash(file), "/vendor/") }
+
+// isBelow reports whether a path is a folder, or lies within that folder.
+func isBelow(path, folder string) bool {
+	rest, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(rest)
+}
+
+func relative(dir, file string) string {
+	name, _ := filepath.Rel(dir, file) // both are absolute
+	return filepath.ToSlash(name)
+}

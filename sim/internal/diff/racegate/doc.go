@@ -1,0 +1,19 @@
+// Package racegate implements vmreplay test --base: a search that fails only for the races that a change adds.
+//
+// # Which tests are searched
+//
+// A suite reaches the change if it links a package with changed code, or may read a changed file. That is decided from go list,
+// before any build, so a change of documents passes within seconds. Only a wrapped command has to build its suites first.
+//
+// Within such a suite, the search takes each edited test, and each test that enters a changed function in a run without faults.
+// Whatever that run cannot attribute selects all tests: a changed set-up, data file, dependency or generated file, and a changed
+// function that no test enters, because a fault may lead there.
+//
+// # Whether a finding is new
+//
+// The base is built only for a finding. It gets the finding's schedule, then similar schedules, and then a short search of the
+// finding's test. A failure there counts only if it is the same race, because one test may have an old and a new one.
+//
+// If the base's own tests lack the race, the base's code runs with the tests of the working tree. A race that shows there is old,
+// and fails the change only if its test can fail without an injected error.
+package racegate

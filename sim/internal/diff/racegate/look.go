@@ -1,0 +1,184 @@
+package racegate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
+)
+
+// A sighting says whether an earlier suite has a race.
+type sighting struct {
+	presence presence
+	// evidence is a clause that says why the race is absent or unknown.
+	evidence string
+}
+
+type presence int
+
+const (
+	unknown presence = iota
+	absent
+	present
+)
+
+// look replays a race and its similar schedules on an earlier suite. If searches is set, a short search of its test follows.
+func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race, searches bool) (sighting, error) {
+	switch {
+	case e.unusable != nil:
+		return sighting{unknown, e.unusable.Error()}, nil
+	case e.suite == nil:
+		return sighting{absent, "the suite does not exist"}, nil
+	}
+	r, err := replay.Run(ctx, e.suite, race, j.options.Runner, j.options.Jobs)
+	if err != nil {
+		return sighting{}, err
+	}
+	if s, isFinal := sightingOfReplay(r); isFinal {
+		return s, nil
+	}
+	pair := racePair{race: race, head: j.head, base: e.suite}
+	if r.Failure != nil {
+		isSame, err := j.showsSameRace(ctx, pair, r)
+		if err != nil || isSame {
+			return sighting{presence: present}, err
+		}
+	}
+	if !searches {
+		return sighting{absent, "its schedule and similar ones do not show it"}, nil
+	}
+	isSame := func(found *races.Race) bool { return pair.isSame(found, false) }
+	report, same, err := j.searchBriefly(ctx, j.testsOf(race, r.Race).applyTo(withoutFilters(e.suite)), race, nil, isSame)
+	if err != nil || same != nil {
+		return sighting{presence: present}, err
+	}
+	return sightingOfSearch(report, pair, r.Race.Test.Name), nil
+}
+
+// sightingOfReplay returns the answer of a replay that cannot run the race's test.
+func sightingOfReplay(r replay.Replayed) (_ sighting, isFinal bool) {
+	switch {
+	case r.Outcome == similar.Inconclusive:
+		return sighting{unknown, strings.TrimSuffix("a run gets stuck, or the suite's set-up fails: "+r.StuckBy, ": ")}, true
+	case r.Outcome == similar.FailsAnyway:
+		return sighting{unknown, "its test fails" + findings.AtPlace(r.Failure.Place) + " without any fault"}, true
+	case r.Outcome != similar.Absent:
+		return sighting{}, false
+	case r.Lacks != nil:
+		return sighting{unknown, r.Lacks.Explain()}, true
+	case r.NeedsDetector || r.Missing.Reason == replay.NoSpecs:
+		return sighting{unknown, "the binary cannot replay it"}, true
+	}
+	lacksFailingTest := r.Missing.Name == r.Race.Schedule.Last().Name
+	return sighting{absent, "its test does not exist or is skipped"}, lacksFailingTest
+}
+
+// sightingOfSearch returns the answer of a search of one test that has not found the race.
+func sightingOfSearch(report *races.SuiteReport, pair racePair, test string) sighting {
+	isOfTest := func(f races.Failed) bool { return f.Test.Name == test }
+	mayBeRace := func(f races.Failed) bool { return pair.failsAlike(&f.Failure) }
+	isUnfinishedLikeness := func(found *races.Race) bool { return found.IsUnfinished && pair.failsAlike(&found.Failure) }
+	switch {
+	case report.NoVerdict != "":
+		return sighting{unknown, report.NoVerdict}
+	case slices.ContainsFunc(slices.Concat(report.Broken, report.Retried), isOfTest):
+		return sighting{unknown, "its test fails without any fault"}
+	case slices.ContainsFunc(report.Unsettled, mayBeRace), slices.ContainsFunc(report.Races, isUnfinishedLikeness):
+		return sighting{unknown, "its test fails at the same line, and the time has ended before the analysis"}
+	case report.Rounds <= report.Stuck && findings.HasTrials(report):
+		return sighting{unknown, "no schedule of a search of its test has finished"}
+	}
+	return sighting{absent, fmt.Sprintf("its schedule, similar ones and a search of its test with %s do not show it", render.Plural(report.Rounds, "schedule"))}
+}
+
+// showsSameRace decides whether the failure of a replay is the replayed race. A replay by itself accepts any failure in the
+// race's file, because its usual question is whether a fix works.
+func (j *suiteJudge) showsSameRace(ctx context.Context, pair racePair, r replay.Replayed) (bool, error) {
+	if pair.race.Failure.DataRace != nil { // the replay has compared both accesses
+		return r.Failure.DataRace != nil, nil
+	}
+	hasSameSchedule := r.Outcome == similar.Fails
+	if hasSameSchedule && pair.failsAlike(r.Failure) {
+		return true, nil
+	}
+	seen := &races.Race{Test: r.Race.Test, Failure: *r.Failure, Schedule: r.Schedule}
+	analysed, err := search.Finish(ctx, pair.base, seen, search.Options{Run: j.options.Runner, Jobs: j.options.Jobs})
+	return slices.ContainsFunc(analysed.Races, func(found *races.Race) bool { return pair.isSame(found, hasSameSchedule) }), err
+}
+
+// testsOf selects the tests of a race's schedule. renamed is that race with the names that its tests have in an earlier suite.
+func (j *suiteJudge) testsOf(race, renamed *races.Race) *selection {
+	s := &selection{}
+	added := len(renamed.Schedule.Entries) - len(race.Schedule.Entries) // a replay may put Go tests in front
+	for i, e := range renamed.Schedule.Entries {
+		if i >= added && slices.Contains(j.report.Specs, race.Schedule.Entries[i-added].Name) {
+			s.specs = append(s.specs, e.Name)
+		} else {
+			s.goTests = append(s.goTests, e.Name)
+		}
+	}
+	return s
+}
+
+// withoutFilters returns a suite without the user's choice of tests, which may not fit the names in the base.
+func withoutFilters(s *suite.BuiltSuite) *suite.BuiltSuite {
+	unfiltered := *s
+	if !strings.Contains(s.Args.Value("test.run"), "/") { // otherwise the user has left out subtests
+		unfiltered.Args = unfiltered.Args.Without("test.run")
+	}
+	unfiltered.Args = unfiltered.Args.Without("ginkgo.focus", "ginkgo.focus-file")
+	return &unfiltered
+}
+
+// A short search has twice the rounds that have found the race, within these bounds. With --for, it takes at most half of that
+// time, or minBriefTime.
+const (
+	minBriefRounds = 40
+	maxBriefRounds = 400
+	minBriefTime   = 30 * time.Second
+)
+
+// searchBriefly searches a suite for the sake of a race, until it has a wanted race. goal may be nil.
+func (j *suiteJudge) searchBriefly(ctx context.Context, s *suite.BuiltSuite, race *races.Race, goal *races.ReportedFailure, isWanted func(*races.Race) bool) (_ *races.SuiteReport, wanted *races.Race, _ error) {
+	limit := time.Duration(0)
+	if j.limits.For > 0 {
+		limit = max(j.limits.For/2, minBriefTime)
+	}
+	limited, release := stop.WithOvertime(ctx, limit)
+	defer release()
+	limited, end := context.WithCancel(limited)
+	defer end()
+	o := search.Options{Run: j.options.Runner, Jobs: j.options.Jobs, Budget: min(max(2*race.First, minBriefRounds), maxBriefRounds), Goal: goal}
+	o.Found = func(_ *suite.BuiltSuite, found *races.Race) {
+		if wanted == nil && !found.IsUnfinished && isWanted(found) {
+			wanted = found
+			end()
+		}
+	}
+	reports, err := search.Run(limited, []*suite.BuiltSuite{s}, o)
+	if wanted != nil && errors.Is(err, context.Canceled) {
+		err = nil
+	}
+	return reports[0], wanted, err
+}
+
+// lacksTest reports whether a suite has no test or spec of some name.
+func (j *suiteJudge) lacksTest(ctx context.Context, s *suite.BuiltSuite, name string) (bool, error) {
+	r, err := analysis.RunOnce(ctx, s, j.options.Runner, s.Case(s.Seed, &suite.FaultPlan{}))
+	if err != nil || r == nil {
+		return false, errors.Join(err, ctx.Err())
+	}
+	return r.Test(name) == nil, nil
+}

@@ -1,0 +1,126 @@
+package racegate
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+func TestWhichFilesReachASuite(t *testing.T) {
+	root := userfile.RealPath(testfiles.New(t, map[string]string{
+		"op/controller/suite_test.go": "package c\nimport \"example.com/op/docs\"\nvar crds, verbs = filepath.Join(\"..\", \"config\", \"crd\"), \"*\"\n",
+		"op/api/types.go":             "package api\nconst chart = \"../../chart*/values.yaml\"\n",
+	}))
+	in := func(name string) string { return filepath.Join(root, name) }
+	listed := launch.ListedSuite{Dir: in("op/controller"), Linked: []string{"", in("op/controller"), in("op/api"), in("op/vendor/lib")}}
+	edited := []revision.Span{{First: 1, Last: 1}}
+	for name, want := range map[string]bool{
+		"op/api/types.go":               true,
+		"op/api/only_comments.go":       false,
+		"op/api/types_test.go":          false,
+		"op/api/embedded/pod.yaml":      true,
+		"op/cmd/main.go":                false,
+		"op/controller/a_test.go":       true,
+		"op/controller/testdata/a/a.go": true,
+		"op/vendor/lib/lib.go":          true,
+		"op/config/crd/pass.yaml":       true,
+		"charts/values.yaml":            true,
+		"op/extra/crd.yaml":             true,
+		"op/go.mod":                     true,
+		"vmreplay.yaml":                 true,
+		"other/go.mod":                  false,
+		"op/docs/index.md":              false,
+		"README.md":                     false,
+	} {
+		c := &change{repository: &revision.Repository{Root: root}, files: []string{in(name)}, lines: revision.Lines{in("op/api/types.go"): edited, in("op/cmd/main.go"): edited}}
+		if got := len(c.filesReaching(listed, []string{"CRDS=../extra"})) > 0; got != want {
+			t.Errorf("%s: expected %v, found %v", name, want, got)
+		}
+	}
+}
+
+func TestOnlyTheSameRaceIsOld(t *testing.T) {
+	suiteWith := func(code, test string) *suite.BuiltSuite {
+		return &suite.BuiltSuite{Module: suite.Module{Dir: testfiles.New(t, map[string]string{"c.go": code, "c_test.go": test})}}
+	}
+	raceAt := func(id, function string, cause, failure int) *races.Race {
+		return &races.Race{
+			ID: id, Cause: wire.StackLine{File: "c.go", Line: cause, Function: function},
+			Failure: wire.FailedAssertion{Place: wire.StackLine{File: "c_test.go", Line: failure}},
+		}
+	}
+	pair := racePair{
+		race: raceAt("new", "p.Reconcile", 3, 2),
+		head: suiteWith("// moved\nget(kept)\nget(renamed)\n", "// moved\n\texpect(ready)\nexpect(other)\n"),
+		base: suiteWith("get(kept)\nget(original)\n", "expect(ready)\nexpect(other)\n"),
+	}
+	for name, c := range map[string]struct {
+		old                   *races.Race
+		hasSameSchedule, want bool
+	}{
+		"the same ID":                         {raceAt("new", "p.Other", 1, 2), false, true},
+		"an edited line":                      {raceAt("old", "p.Reconcile", 2, 1), false, true},
+		"an edited line and assertion":        {raceAt("old", "p.Reconcile", 2, 2), true, true},
+		"another assertion":                   {raceAt("old", "p.Reconcile", 2, 2), false, false},
+		"another function":                    {raceAt("old", "p.Other", 2, 1), false, false},
+		"another line, which the change kept": {raceAt("old", "p.Reconcile", 1, 1), true, false},
+	} {
+		if got := pair.isSame(c.old, c.hasSameSchedule); got != c.want {
+			t.Errorf("%s: expected %v, found %v", name, c.want, got)
+		}
+	}
+}
+
+func TestABaseThatCannotAnswerClearsNothingAndBlamesNothing(t *testing.T) {
+	race := &races.Race{Schedule: races.Schedule{Entries: []races.FaultedTest{{Name: "earlier"}, {Name: "last"}}}}
+	for name, r := range map[string]replay.Replayed{
+		"stuck":       {Outcome: similar.Inconclusive},
+		"broken":      {Outcome: similar.FailsAnyway, Failure: &wire.FailedAssertion{}},
+		"no detector": {Outcome: similar.Absent, NeedsDetector: true},
+	} {
+		if s, isFinal := sightingOfReplay(r); !isFinal || s.presence != unknown {
+			t.Errorf("%s: expected no answer, found %+v", name, s)
+		}
+	}
+	if _, isFinal := sightingOfReplay(replay.Replayed{Outcome: similar.Absent, Race: race, Missing: replay.MissingTest{Name: "earlier"}}); isFinal {
+		t.Error("expected a search of a test whose predecessor is new, found none")
+	}
+	pair := racePair{race: race, head: &suite.BuiltSuite{}, base: &suite.BuiltSuite{}}
+	planned := map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 1}}
+	for name, report := range map[string]*races.SuiteReport{
+		"no verdict": {NoVerdict: "stuck", Rounds: 1},
+		"broken":     {Broken: []races.Failed{{Test: wire.Test{Name: "last"}}}, Rounds: 1},
+		"unsettled":  {Unsettled: []races.Failed{{}}, Rounds: 1},
+		"no round":   {Trials: planned},
+	} {
+		if s := sightingOfSearch(report, pair, "last"); s.presence != unknown {
+			t.Errorf("%s: expected no answer, found %+v", name, s)
+		}
+	}
+	if s := sightingOfSearch(&races.SuiteReport{Trials: planned, Rounds: 1}, pair, "last"); s.presence != absent {
+		t.Errorf("expected a finished search to clear the base, found %+v", s)
+	}
+}
+
+func TestASelectionKeepsTheUsersFilters(t *testing.T) {
+	chosen := &selection{goTests: []string{"TestSpecs", "TestB/sub", "TestSpecs"}, specs: []string{"opens (twice)"}}
+	for given, want := range map[string]suite.Args{
+		"-ginkgo.skip=slow":  {`-ginkgo.focus=(opens \(twice\))$`, "-test.run=^(TestB|TestSpecs)$", "-ginkgo.skip=slow"},
+		"-ginkgo.focus=open": {"-test.run=^(TestB|TestSpecs)$", "-ginkgo.focus=open"},
+		"-test.run=B/sub":    {`-ginkgo.focus=(opens \(twice\))$`, "-test.run=B/sub"},
+	} {
+		if got := chosen.applyTo(&suite.BuiltSuite{Args: suite.Args{given}}).Args; !slices.Equal(got, want) {
+			t.Errorf("expected %q, found %q", want, got)
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package specs
+
+import (
+	"crypto/sha256"
+	"go/ast"
+	"go/token"
+	"slices"
+	"strings"
+)
+
+// TestEdits is what a change does to the test files of one package.
+type TestEdits struct {
+	// Tests are those of the working tree.
+	Tests []DeclaredTest
+	// ChangesSetUp reports a change that any test may depend on, such as one of TestMain, of a BeforeSuite or of a fake's method.
+	ChangesSetUp bool
+	// ChangesCode is false if the files differ at most in their comments, their layout and their imports.
+	ChangesCode bool
+}
+
+// A DeclaredTest is a top-level Go test, or a call of It or Entry.
+type DeclaredTest struct {
+	// Title is the name of a Go test, or the text of a spec without that of its containers.
+	Title, File string
+	First, Last int
+	IsSpec      bool
+	// IsEdited includes the test's set-up and helpers. IsNew reports that the base has neither its title nor its body.
+	IsEdited, IsNew bool
+}
+
+// CompareTests compares the test files of two revisions of a package, which are given by their names.
+func CompareTests(baseFiles, headFiles map[string][]byte) TestEdits {
+	before, after := newReader(baseFiles), newReader(headFiles)
+	base, head := before.read(), after.read()
+	markEdits(head, base)
+	edits := TestEdits{ChangesSetUp: before.setUpDigest(base) != after.setUpDigest(head), ChangesCode: !slices.Equal(before.code(), after.code())}
+	for _, d := range head {
+		if d.runsSpecs {
+			continue
+		}
+		isEarlierVersion := func(old *declaration) bool { return slices.Equal(old.body(), d.body()) }
+		mayBeEdited := d.isInHelper && edits.ChangesCode
+		edits.Tests = append(edits.Tests, DeclaredTest{
+			Title: d.title, File: d.file, First: d.first, Last: d.last, IsSpec: d.isSpec,
+			IsEdited: d.edit != unedited || mayBeEdited, IsNew: d.edit == isNew && !slices.ContainsFunc(base, isEarlierVersion),
+		})
+	}
+	return edits
+}
+
+// body returns the tokens after a test's title, which is the second of a Go test and the third of a spec.
+func (d *declaration) body() []string {
+	if d.isSpec {
+		return d.own[min(3, len(d.own)):]
+	}
+	return d.own[min(2, len(d.own)):]
+}
+
+// code returns the tokens of each declaration of the package but the imports, in an order that a move does not change.
+func (r *reader) code() (all []string) {
+	for _, d := range r.topLevel {
+		if group, is := d.(*ast.GenDecl); !is || group.Tok != token.IMPORT {
+			all = append(all, strings.Join(r.tokens(d), " "))
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// setUpDigest covers what runs for all tests, and the methods, which the tested code may call through an interface.
+func (r *reader) setUpDigest(tests []*declaration) [sha256.Size]byte {
+	hash := sha256.New()
+	for _, test := range tests {
+		if test.runsSpecs || test.syntaxError != nil {
+			hash.Write(test.digest[:])
+		}
+	}
+	parts := slices.Concat(r.globals["TestMain"], r.globals["init"])
+	for _, d := range r.topLevel {
+		function, isFunction := d.(*ast.FuncDecl)
+		isMethod := isFunction && function.Recv != nil
+		isSuiteNode := !r.holdsSpec[d] && slices.Equal(r.tokens(d)[:2], []string{"var", "_"})
+		if isMethod || isSuiteNode {
+			parts = append(parts, d)
+		}
+	}
+	shared, _ := r.digestOf(parts, nil)
+	hash.Write(shared[:])
+	return [sha256.Size]byte(hash.Sum(nil))
+}
