@@ -21,7 +21,7 @@ import (
 
 func initCommand(a *cli.App) *cobra.Command {
 	o := tryOptions(a)
-	var folder string
+	var folder, branch string
 	var onlySuites bool
 	c := &cobra.Command{
 		Use:   "init [DIR] [-- ARGS]",
@@ -33,7 +33,8 @@ that, no command needs a flag in the repository. It then runs the scenarios that
 exits with 1 if one fails, or with 2 if the operator does not start.
 
 With --suites, or in a module without a main function, init builds nothing. It writes only a
-workflow that runs the envtest suites and replays their saved findings.
+workflow. That runs the envtest suites, fails a pull request for the races that it adds, and
+searches all tests every night.
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.
@@ -52,10 +53,13 @@ See docs/guides/ci.md.`,
 		a.CalmScreen(c.Name(), a.Out, o)
 		ctx, stop := a.UntilSignal()
 		defer stop()
-		if flag := cli.OtherFlag(c, []string{"suites", "verbose"}); onlySuites && flag != "" {
+		if flag := cli.OtherFlag(c, []string{"suites", "branch", "verbose"}); onlySuites && flag != "" {
 			return fmt.Errorf("--suites: expected no flag about the operator, found --%s: remove one of the two", flag)
 		}
-		setup, failed, err := initialize(ctx, o, folder, onlySuites)
+		if branch != "" && !onlySuites {
+			return errors.New("--branch: expected --suites with this flag, found none")
+		}
+		setup, failed, err := initialize(ctx, o, folder, branch, onlySuites)
 		if ctx.Err() != nil {
 			return a.Interrupted("run vmreplay init again")
 		}
@@ -81,21 +85,22 @@ See docs/guides/ci.md.`,
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
 	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the workflow")
 	c.Flags().BoolVar(&onlySuites, "suites", false, "set up only the envtest suites, and do not build or run the operator")
+	c.Flags().StringVar(&branch, "branch", "", "with --suites: the branch that the module's pull requests go to (default: the default branch, unless only another has the module)")
 	c.Flags().BoolVarP(&a.Verbose, "verbose", "v", false, "also print each scenario and every guess")
 	return c
 }
 
 // initialize sets up the operator. It sets up only the suites if the user asks for that, or if the module has no operator.
-func initialize(ctx context.Context, o *pipeline.Options, folder string, onlySuites bool) (_ *initcmd.InitSetup, failed []report.Result, _ error) {
+func initialize(ctx context.Context, o *pipeline.Options, folder, branch string, onlySuites bool) (_ *initcmd.InitSetup, failed []report.Result, _ error) {
 	if onlySuites {
-		setup, err := initcmd.InitSuites(ctx, o.Dir)
+		setup, err := initcmd.InitSuites(ctx, o.Dir, branch)
 		return setup, nil, err
 	}
 	setup, failed, err := initcmd.Init(ctx, o, folder)
 	if !errors.Is(err, discover.ErrNoProgram) {
 		return setup, failed, err
 	}
-	if suites, lacking := initcmd.InitSuites(ctx, o.Dir); lacking == nil {
+	if suites, lacking := initcmd.InitSuites(ctx, o.Dir, ""); lacking == nil {
 		return suites, nil, nil
 	}
 	return nil, nil, err

@@ -65,7 +65,7 @@ func TestInitWithOnlySuites(t *testing.T) {
 		t.Fatal(err)
 	}
 	const workflow, command = ".github/workflows/vmreplay.yaml", "vmreplay test --suites --strict"
-	expect(t, []string{"init", r.dir}, exitOK, "Commit "+workflow, command, "vmreplay test --suites --for 5m")
+	expect(t, []string{"init", r.dir}, exitOK, "Commit "+workflow, command, "vmreplay test --suites --for 2m --base HEAD^", "vmreplay test --suites --for 15m")
 	text := r.read(workflow)
 	needsOperator := strings.Contains(text, "vmreplay run") || strings.Contains(text, "vmreplay diff")
 	if needsOperator || !strings.Contains(text, command) {

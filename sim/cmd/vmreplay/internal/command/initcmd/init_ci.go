@@ -41,6 +41,9 @@ type InitSetup struct {
 	Run, Test, Diff string
 	// Search looks for bugs in all of the code.
 	Search string
+	// Gate searches the suites for the races that a pull request adds, in a merge commit. It is empty if Diff is set. Otherwise the
+	// workflow also runs Search every night.
+	Gate string
 	// HasSuites reports that the module has an envtest suite.
 	HasSuites bool
 	// Variables are those that the module's Makefile gives to its tests.
@@ -60,6 +63,10 @@ type InitSetup struct {
 	GoMod string
 	// Branches names the default branch, as the items of a YAML list.
 	Branches string
+	// OtherBranch, if set, has the module in place of the default branch. Branches then names it.
+	OtherBranch string
+	// Paths, if set, are the patterns of the only files for which the workflow runs, apart from its own.
+	Paths []string
 	// OwnWorkflow is the user's workflow that init has left in place of its own, relative to the root of the git repository.
 	OwnWorkflow string
 
@@ -84,6 +91,7 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 	}
 	module := source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
 	s := suitesSetup(p.Scope.Context(), dir, module)
+	s.Gate = ""
 	s.Run = "vmreplay run --strict --report github"
 	s.Diff = "vmreplay diff" + scenariofiles.ShellArgs(args) + " --fail-on " + consequence.Regression.String() +
 		` --report github --format summary >> "$GITHUB_STEP_SUMMARY"`
@@ -99,7 +107,8 @@ func suitesSetup(ctx context.Context, dir, module string) *InitSetup {
 	test := testCommand(run.SeenFrom(dir, module), suites)
 	return &InitSetup{
 		Test:      test,
-		Search:    strings.Replace(test, " --strict", " --for 5m", 1),
+		Search:    strings.Replace(test, " --strict", " --for 15m", 1),
+		Gate:      strings.Replace(test, " --strict", " --for 2m --base HEAD^", 1),
 		HasSuites: len(suites) > 0,
 		Variables: buildfiles.TestVariablesOf(module),
 		Targets:   buildfiles.TargetsBeforeTests(module),
@@ -171,7 +180,12 @@ func (s *InitSetup) fill(text string) string {
 	var b strings.Builder
 	// A workflow uses double braces for its own expressions, in which a string has single quotes.
 	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression, "quote": shellword.Quote, "join": strings.Join}).Parse(text))
+	// Flags after a wrapped command would belong to that command.
+	withFlags := func(flags, command string) string {
+		return strings.Replace(command, " --suites", " --suites "+flags, 1)
+	}
+	functions := template.FuncMap{"expression": expression, "quote": shellword.Quote, "join": strings.Join, "withFlags": withFlags}
+	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(functions).Parse(text))
 	if err := parsed.Execute(&b, s); err != nil {
 		panic(fmt.Sprint("cannot render a template of vmreplay init: ", err))
 	}

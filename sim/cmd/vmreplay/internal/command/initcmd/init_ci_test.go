@@ -34,7 +34,7 @@ func workflowSteps(t *testing.T, s *InitSetup) []workflowStep {
 }
 
 func TestWorkflowSavesWhatItRestores(t *testing.T) {
-	steps := workflowSteps(t, &InitSetup{Dir: "it's: #1", GoMod: "it's: #1/go.mod", Version: "latest", Branches: "main"})
+	steps := workflowSteps(t, &InitSetup{Gate: "gate", Dir: "it's: #1", GoMod: "it's: #1/go.mod", Version: "latest", Branches: "main"})
 	var keys []string
 	for i, restore := range steps {
 		if !strings.HasPrefix(restore.Uses, "actions/cache/restore@") {
@@ -47,8 +47,8 @@ func TestWorkflowSavesWhatItRestores(t *testing.T) {
 			t.Errorf("no step saves %q under the key of %s", restore.With.Path, restore.ID)
 		}
 	}
-	if len(keys) != 2 || !strings.Contains(keys[1], "hashFiles('it''s: #1/go.mod')") {
-		t.Errorf("want a key for the program and one for the operator's go.mod, got %q", keys)
+	if len(keys) != 3 || !strings.Contains(keys[1], "hashFiles('it''s: #1/go.mod')") {
+		t.Errorf("want keys for the program, for the operator's go.mod and for the searches, got %q", keys)
 	}
 }
 

@@ -10,8 +10,9 @@ import (
 )
 
 // InitSuites returns the setup for only the envtest suites of the module that contains a folder. It builds nothing, so it also
-// serves a module that has no main function, and an operator that cannot start in the simulation.
-func InitSuites(ctx context.Context, folder string) (*InitSetup, error) {
+// serves a module that has no main function, and an operator that cannot start in the simulation. branch, if set, is the
+// branch that the module's pull requests go to.
+func InitSuites(ctx context.Context, folder, branch string) (*InitSetup, error) {
 	dir, err := filepath.Abs(folder)
 	if err != nil {
 		return nil, err
@@ -21,7 +22,8 @@ func InitSuites(ctx context.Context, folder string) (*InitSetup, error) {
 	}
 	if module := source.ModuleOf(userfile.RealPath(dir)); module != "" {
 		if s := suitesSetup(ctx, module, module); s.HasSuites {
-			return s, nil
+			s.Paths = pathsOf(s.root, module)
+			return s, s.chooseBranch(ctx, branch)
 		}
 	}
 	return nil, fmt.Errorf("%s: expected a Go module with a package whose tests use envtest, found none: "+

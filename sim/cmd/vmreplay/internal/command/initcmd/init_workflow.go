@@ -8,8 +8,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 //go:embed init_workflow.yaml.txt
@@ -27,8 +29,17 @@ func (s *InitSetup) Name() string {
 }
 
 // WorkflowFile returns the path of the workflow, relative to the root of the git repository.
+// A file that earlier releases have named with %2F keeps its name, because a second workflow would run every check twice.
 func (s *InitSetup) WorkflowFile() string {
-	return path.Join(workflowFolder, url.PathEscape(s.Name())+".yaml")
+	if earlier := path.Join(workflowFolder, url.PathEscape(s.Name())+".yaml"); userfile.Exists(filepath.Join(s.root, earlier)) {
+		return earlier
+	}
+	return path.Join(workflowFolder, s.FileName()+".yaml")
+}
+
+// FileName is Name for files and for the keys of caches. Two folders get two names.
+func (s *InitSetup) FileName() string {
+	return url.PathEscape(strings.NewReplacer("/", "_", "_", "__").Replace(s.Name()))
 }
 
 // WriteWorkflow writes or updates the GitHub workflow. It writes nothing if the user has edited that file, or runs vmreplay in
