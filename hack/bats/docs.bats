@@ -14,8 +14,14 @@ setup() {
   cp -r "$checkout/scenarios" "$checkout/fixtures" .
 }
 
+# allow_commits lets a page commit, whatever the user's git settings are.
+allow_commits() {
+  export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
+  export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
+}
+
 @test "the README's examples, and the targets that it tells to make" {
-  run_page README.md 'make run'
+  run_page README.md 'make run' '$ vmreplay test --for 2m --base' # the test of docs/guides/ci.md has that change
 
   cd "$checkout"
   page_block README.md 'make run' | sed 's/^make run/make --dry-run run/' >"$BATS_TEST_TMPDIR/block.sh"
@@ -52,9 +58,7 @@ END
 }
 
 @test "docs/start/test.md" {
-  # The page commits, which must not depend on the user's git settings.
-  export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
-  export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
+  allow_commits
   run_page docs/start/test.md
   assert [ -s race.html ]
   assert [ -s .github/workflows/vmreplay.yaml ]
@@ -125,8 +129,11 @@ END
   [[ $stderr == *'::error file=internal/controller/webapp.go,'* ]] || fail "expected an annotation in: $stderr"
 }
 
-@test "docs/guides/ci.md: setting up" {
-  run_part docs/guides/ci.md '' 'Envtest suites'
+@test "docs/guides/ci.md: setting up, and the README's gate with a smaller search" {
+  allow_commits
+  add_flags 'vmreplay test --for 2m' --budget 30 -ginkgo.focus=deleted
+  run_part docs/guides/ci.md '' 'The baseline'
+  assert_shown "$(page_block README.md '$ vmreplay test --for 2m --base' | tail -n +2)"
   assert grep -qx ' *vmreplay test --suites --strict -tags made ./...' .github/workflows/vmreplay.yaml
   assert grep -qx ' *"PASS_HOLDER": "make"' .github/workflows/vmreplay.yaml
 }
@@ -134,6 +141,7 @@ END
 # In make test: tutorial.bats has init, the check, the reports and the action; grouping.bats has --update-baseline.
 # bats test_tags=night,guides
 @test "docs/guides/ci.md, and the command of its workflow for the action" {
+  allow_commits
   run_part docs/guides/ci.md '' Sharding
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
   assert grep -q 'budget: 10' vmreplay/baseline.yaml
