@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
@@ -77,6 +78,17 @@ func TestOnlyTheSameRaceIsOld(t *testing.T) {
 	} {
 		if got := pair.isSame(c.old, c.hasSameSchedule); got != c.want {
 			t.Errorf("%s: expected %v, found %v", name, c.want, got)
+		}
+	}
+	failing := func(point string) races.Schedule {
+		return races.Schedule{Entries: []races.FaultedTest{{Name: "a", Faults: fault.Schedule{{Point: point, Effect: fault.Status(500)}}}}}
+	}
+	pair.race.Schedule = failing("controller: create Secret #3")
+	for point, want := range map[string]bool{"controller: create Secret #1": true, "controller: delete Secret #3": false} {
+		old := raceAt("old", "p.Reconcile", 2, 1)
+		old.Schedule = failing(point)
+		if got := pair.isSame(old, false); got != want {
+			t.Errorf("an error of %s: expected %v, found %v", point, want, got)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -30,7 +31,7 @@ func (p racePair) isSame(old *races.Race, hasSameSchedule bool) bool {
 		return true
 	}
 	hasSameSymptom := hasSameSchedule || p.failsAlike(&old.Failure)
-	if !hasSameSymptom || old.Schedule.HasErrors() != p.race.Schedule.HasErrors() {
+	if !hasSameSymptom || !haveSameTrigger(old.Schedule, p.race.Schedule) {
 		return false
 	}
 	blamed := textOf(p.base, old.Cause)
@@ -39,6 +40,24 @@ func (p racePair) isSame(old *races.Race, hasSameSchedule bool) bool {
 	}
 	isEdited := !slices.Contains(linesOf(p.head, p.race.Cause.File), blamed)
 	return isEdited && old.Cause.File == p.race.Cause.File && suite.TopFunction(old.Cause) == suite.TopFunction(p.race.Cause)
+}
+
+// haveSameTrigger reports whether two schedules have one kind of fault, and fail the same operations. One line may have an old race
+// with a lost event, and a new one with a dropped error.
+func haveSameTrigger(a, b races.Schedule) bool {
+	return kinds.Of(a).Name() == kinds.Of(b).Name() && slices.Equal(failedOperations(a), failedOperations(b))
+}
+
+// failedOperations returns the points of a schedule's errors without their occurrences, which a change moves.
+func failedOperations(s races.Schedule) (points []string) {
+	for _, f := range s.Faults() {
+		if suite.IsError(f) {
+			operation, _, _ := strings.Cut(f.Point, " #")
+			points = append(points, operation)
+		}
+	}
+	slices.Sort(points)
+	return slices.Compact(points)
 }
 
 // textOf returns a line, or its place if the suite has no such line.
