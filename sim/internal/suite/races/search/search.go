@@ -270,7 +270,7 @@ func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 		if test.Kind == wire.SuiteNode || test.HasSpecs || r.Test(test.Name) != test || !isSound {
 			continue
 		}
-		hasFaults := s.planTrials(test, r)
+		hasFaults := searchPlan{s}.addTest(test, r)
 		canVary := hasFaults || dependsOnChance(test)
 		if !hasGoal && !canVary {
 			s.isUnvaried[test.Name] = true
@@ -293,34 +293,7 @@ func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 	default:
 		s.rounds.requests.AllowShortlists(r)
 	}
-	for name, planner := range s.rounds.planners {
-		if aiming, ok := planner.(planning.AimingPlanner); ok {
-			s.addToPlan(name, aiming.ChooseTrials())
-		}
-	}
-}
-
-func (s *suiteSearch) addToPlan(kind races.KindName, trials []planning.TrialKey) {
-	count := s.Trials[kind]
-	count.Planned += len(trials)
-	s.Trials[kind] = count
-	if s.recall != nil {
-		s.recall.plan(trials)
-	}
-}
-
-// planTrials gives a test of the reference run r to the planner of each kind, and reports whether any has faults for it.
-func (s *suiteSearch) planTrials(test *suite.TestRun, r *suite.SuiteResult) (hasFaults bool) {
-	for name, planner := range s.rounds.planners {
-		trials, canVary := planner.Add(test, r)
-		s.addToPlan(name, trials)
-		if s.variedBy[name] == nil {
-			s.variedBy[name] = map[string]bool{}
-		}
-		s.variedBy[name][test.Name] = canVary
-		hasFaults = hasFaults || canVary
-	}
-	return hasFaults
+	searchPlan{s}.chooseTrials()
 }
 
 // dependsOnChance reports whether another seed may change a test: it draws a number or an order, or its place among the
@@ -332,7 +305,7 @@ func dependsOnChance(test *suite.TestRun) bool {
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.SuiteResult) {
 	if hasBlockedSetUp(of, r) {
-		s.dismissTrials(of)
+		searchPlan{s}.dismissTrials(of)
 		return
 	}
 	analysePanics(t, s, noteAdvice(s, of, r), r)
@@ -357,7 +330,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		if !failsUnvaried && !slices.Contains(s.Searched, test.Name) {
 			s.Searched = append(s.Searched, test.Name)
 		}
-		s.countTrials(of, test, r)
+		searchPlan{s}.countTrials(of, test, r)
 		if s.options.learnsFrom(of) && of.Covers[test.Name] != nil {
 			s.rounds.requests.Observe(test)
 		}
@@ -393,20 +366,6 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 func (s *suiteSearch) dependsOnParent(test *suite.TestRun) bool {
 	isNew := test.Kind != wire.Spec && test.Kind != wire.SuiteNode && !s.isInReference[test.Name]
 	return s.isUnvaried[test.Name] || isNew && slices.ContainsFunc(test.Parents, s.rounds.IsSearched)
-}
-
-// countTrials counts the trials that a test has had in r, the run of a round.
-func (s *suiteSearch) countTrials(of planning.SearchRound, test *suite.TestRun, r *suite.SuiteResult) {
-	tried := of.Covers[test.Name]
-	if tried == nil {
-		return
-	}
-	count := s.Trials[of.Kind]
-	count.Tried += len(tried)
-	s.Trials[of.Kind] = count
-	if s.recall != nil {
-		s.recall.noteTrials(tried, test, r)
-	}
 }
 
 // conclude completes the report when all tasks have ended.
