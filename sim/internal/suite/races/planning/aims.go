@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,6 +60,9 @@ func (all *SearchedSuite) AimAt(relation string, stacks ...[]wire.StackLine) Aim
 
 // nameOf returns the file and the text of a line. Without the source, the number has to do.
 func (all *SearchedSuite) nameOf(line wire.StackLine) string {
+	if filepath.IsAbs(line.File) { // the folder of a library differs between machines
+		return line.Function + " " + strconv.Itoa(line.Line)
+	}
 	names, isRead := all.lineNames[line.File]
 	if !isRead {
 		source, _ := os.ReadFile(all.Module.Absolute(line.File))

@@ -81,3 +81,10 @@ func TestAnAimSurvivesEditsOfOtherLines(t *testing.T) {
 	racestest.ExpectEqual(t, "an equal line has the aim", aimIn("create()\ncreate()\n", 2) == first, false)
 	racestest.ExpectEqual(t, "the edited line has the aim", aimIn("patch()\n", 1) == first, false)
 }
+
+func TestAnAimInALibraryIsTheSameOnEveryMachine(t *testing.T) {
+	aimBelow := func(root string) Aim {
+		return new(SearchedSuite).AimAt("stall", []wire.StackLine{{File: filepath.Join(root, "queue.go"), Line: 7, Function: "Get"}})
+	}
+	racestest.ExpectEqual(t, "equal aims", aimBelow(t.TempDir()) == aimBelow(t.TempDir()), true)
+}

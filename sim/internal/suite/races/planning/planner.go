@@ -46,6 +46,8 @@ type SearchRound struct {
 	Kind   races.KindName
 	// Covers holds the trials of each test whose faults are not random.
 	Covers map[string][]TrialKey
+	// Packs has an entry for a test whose trials may lie behind each other, so that a failure keeps the later ones from acting.
+	Packs map[string]TrialPack
 	// Company, if not nil, names the tests of a round that runs more than the searched ones. Such a round has no trials.
 	Company []string
 	// NeedsOwnProcess keeps the round from sharing a process with other rounds.
@@ -61,6 +63,40 @@ type SearchRound struct {
 	IsKnown bool
 	// WasStuck reports that an earlier part of the round had no verdict.
 	WasStuck bool
+}
+
+// A TrialPack holds the trials that one run gives to one test.
+type TrialPack interface {
+	// Unreached follows that run. If some trials have acted and others have not, it keeps only the latter, and returns their keys
+	// with a rule for the next run. Otherwise it returns no keys.
+	Unreached() ([]TrialKey, suite.Rule)
+}
+
+// TrialCount counts the trials in Covers.
+func (r SearchRound) TrialCount() (count int) {
+	for _, keys := range r.Covers {
+		count += len(keys)
+	}
+	return count
+}
+
+// TakeTried removes the trials that a test has had in the round's run, and returns them. The round keeps those that a failure
+// has cut off, because a known race would otherwise hide them from every search.
+func (r SearchRound) TakeTried(test *suite.TestRun) []TrialKey {
+	dealt := r.Covers[test.Name]
+	delete(r.Covers, test.Name)
+	pack := r.Packs[test.Name]
+	if dealt == nil || pack == nil || test.Failure == nil {
+		return dealt
+	}
+	unreached, rule := pack.Unreached()
+	if unreached == nil {
+		return dealt
+	}
+	r.Covers[test.Name] = unreached
+	r.Plan.Rules[test.Name] = rule
+	delete(r.Plan.Faults, test.Name)
+	return slices.DeleteFunc(dealt, func(key TrialKey) bool { return slices.Contains(unreached, key) })
 }
 
 // ChanceInterval says which rounds have no faults, but another order of specs, goroutines and maps. Once all places are

@@ -131,7 +131,8 @@ func (s *suiteSearch) deservesAnalysis(found *suspect) bool {
 	}
 	isExplained := s.explained[races.SiteOf(found.Test.Test, found.Test.Failure)] != nil
 	isNewDeadlock := found.Test.Failure.Deadlock != nil && s.analysed[found.symptom] == 0
-	mayBeAnotherWay := found.Schedule.HasStalls() || found.IsNarrowed
+	isOtherOrder := found.IsNarrowed && !found.Schedule.HasErrors()
+	mayBeAnotherWay := found.Schedule.HasStalls() || isOtherOrder
 	if isExplained && !isNewDeadlock && mayBeAnotherWay {
 		return s.meetsGoal(found)
 	}

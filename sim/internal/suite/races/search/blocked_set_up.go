@@ -9,5 +9,9 @@ import (
 
 // hasBlockedSetUp implements planning.SearchRound.MayBlockSetUp. r is the run of the round.
 func hasBlockedSetUp(of planning.SearchRound, r *suite.SuiteResult) bool {
-	return of.MayBlockSetUp && !slices.ContainsFunc(r.Tests, func(test *suite.TestRun) bool { return len(test.Faults) > 0 })
+	hasGotPastSetUp := func(test *suite.TestRun) bool {
+		isStuck := of.Covers[test.Name] != nil && !r.HasVerdict()
+		return len(test.Faults) > 0 || isStuck
+	}
+	return of.MayBlockSetUp && !slices.ContainsFunc(r.Tests, hasGotPastSetUp)
 }

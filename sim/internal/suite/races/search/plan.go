@@ -43,10 +43,10 @@ func (p searchPlan) addTrials(kind races.KindName, trials []planning.TrialKey) {
 	}
 }
 
-// countTrials counts the trials that a test has had in r, the run of a round.
+// countTrials counts the trials that a test has had in r, the run of a round. It leaves only the others in the round.
 func (p searchPlan) countTrials(of planning.SearchRound, test *suite.TestRun, r *suite.SuiteResult) {
 	s := p.search
-	tried := of.Covers[test.Name]
+	tried := of.TakeTried(test)
 	if tried == nil {
 		return
 	}
@@ -59,12 +59,12 @@ func (p searchPlan) countTrials(of planning.SearchRound, test *suite.TestRun, r 
 }
 
 // dismissTrials counts the trials of a round as tried, because no other round could do more with them.
-func (p searchPlan) dismissTrials(of planning.SearchRound) {
+func (p searchPlan) dismissTrials(of planning.SearchRound, r *suite.SuiteResult) {
 	s := p.search
 	count := s.Trials[of.Kind]
 	for _, keys := range of.Covers {
 		count.Tried += len(keys)
-		if s.recall != nil {
+		if s.recall != nil && r.HasVerdict() {
 			s.recall.memory.MarkTried(keys)
 		}
 	}

@@ -305,7 +305,8 @@ func dependsOnChance(test *suite.TestRun) bool {
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.SuiteResult) {
 	if hasBlockedSetUp(of, r) {
-		searchPlan{s}.dismissTrials(of)
+		s.fileDataRaces(t, of, r)
+		searchPlan{s}.dismissTrials(of, r)
 		return
 	}
 	analysePanics(t, s, noteAdvice(s, of, r), r)
@@ -314,7 +315,8 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	}
 	s.fileDataRaces(t, of, r)
 	r = runquery.WithFailedAttempts(r)
-	followsFailure, dealt := of.IsRest, len(of.Covers)
+	followsFailure := of.IsRest
+	dealt := of.TrialCount()
 	var lastFailure wire.StackLine
 	var failedSetUps []*suite.TestRun
 	hasSuspect := false
@@ -330,11 +332,10 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		if !failsUnvaried && !slices.Contains(s.Searched, test.Name) {
 			s.Searched = append(s.Searched, test.Name)
 		}
-		searchPlan{s}.countTrials(of, test, r)
 		if s.options.learnsFrom(of) && of.Covers[test.Name] != nil {
 			s.rounds.requests.Observe(test)
 		}
-		delete(of.Covers, test.Name)
+		searchPlan{s}.countTrials(of, test, r)
 		if test.Failure != nil {
 			found := newSuspect(of, r, test, followsFailure)
 			found.earlierFailure = lastFailure
@@ -351,7 +352,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		noteFailureOutsideTests(s, of, r)
 	}
 	endsAtSpareTrial := hasSuspect && !of.IsRest // the rest has no such trial
-	mayGetFurther := len(of.Covers) < dealt || endsAtSpareTrial
+	mayGetFurther := of.TrialCount() < dealt || endsAtSpareTrial
 	if len(of.Covers) > 0 && mayGetFurther {
 		s.awaitAnalysts(t)
 		rest := s.rounds.rest(of, r.Order)

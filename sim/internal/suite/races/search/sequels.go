@@ -11,10 +11,10 @@ import (
 // sequelInterval is the number of rounds between two such waits.
 const sequelInterval = 32
 
-// learnsFrom reports whether the planner of requests sees the run of a round. A shard that runs only some rounds learns nothing,
-// because its further rounds would differ from those of the other shards.
+// learnsFrom reports whether the planner of requests sees the run of a round. A search with a budget learns nothing, because
+// its shards, which see only their own rounds, must together make the runs of an undivided search.
 func (o Options) learnsFrom(r planning.SearchRound) bool {
-	return r.Kind == kinds.Usual && len(r.Covers) > 0 && !o.dividesRounds()
+	return r.Kind == kinds.Usual && len(r.Covers) > 0 && o.Budget == 0 && !o.dividesRounds()
 }
 
 func (all *rounds) areSequelsDue() bool {

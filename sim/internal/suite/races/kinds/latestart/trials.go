@@ -43,9 +43,12 @@ func trialsOf(test *suite.TestRun) (all []startTrial) {
 	_, _, room := planning.RoomForDelays(test.Waits)
 	for _, start := range test.Sync.Starts {
 		own := runquery.Filter(test.Operations, worksFor(start))
+		if len(own) == 0 {
+			continue
+		}
 		listener := wire.ListenerStart{StartPoint: wire.StartPoint{Listener: start.Listener}, Name: start.Name}
 		aims := aimsOf(listener, test.Operations)
-		if len(own) == 0 || aims == nil {
+		if aims == nil {
 			continue
 		}
 		// The cluster shows nothing of the listener before its first write, so a wait of the test grows by at most the room.

@@ -3,6 +3,7 @@ package request
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
@@ -70,11 +71,46 @@ func (s *survey) divide(trials []trial) (next pack, left []trial) {
 	return next, left
 }
 
-// rule returns the rule of all trials in the pack. It serves one run.
-func (p pack) rule(limits planning.FaultLimits) suite.Rule {
+// A dealtPack implements planning.TrialPack.
+type dealtPack struct {
+	trials pack
+	limits planning.FaultLimits
+	// hasActed says for each trial whether it has chosen a fault in the last run.
+	hasActed []bool
+}
+
+func (s *survey) dealt(trials ...trial) *dealtPack {
+	return &dealtPack{trials: trials, limits: s.FaultLimits}
+}
+
+// rule returns the rule for the next run.
+func (d *dealtPack) rule() suite.Rule {
+	d.hasActed = make([]bool, len(d.trials))
 	var rules []suite.Rule
-	for _, t := range p {
-		rules = append(rules, t.rules...)
+	for i, t := range d.trials {
+		own := runquery.Either(t.rules...)
+		rules = append(rules, func(o *suite.Operation) engine.Fault {
+			f := own(o)
+			if f != (engine.Fault{}) {
+				d.hasActed[i] = true
+			}
+			return f
+		})
 	}
-	return limits.Restrain(runquery.Either(rules...))
+	return d.limits.Restrain(runquery.Either(rules...))
+}
+
+// Unreached implements planning.TrialPack. The rules of trials that share a pack have no state.
+func (d *dealtPack) Unreached() ([]planning.TrialKey, suite.Rule) {
+	var idle pack
+	for i, t := range d.trials {
+		if !d.hasActed[i] {
+			idle = append(idle, t)
+		}
+	}
+	if len(idle) == 0 || len(idle) == len(d.trials) {
+		return nil, nil
+	}
+	d.trials = idle
+	return planning.KeysOf(idle...), d.rule()
 }

@@ -162,7 +162,7 @@ func TestALineThatOnlyAFaultReachesGetsASequel(t *testing.T) {
 	p.ReleaseSequels()
 	count := len(p.sequels.released[""])
 	failsBoth := func(sequel trial) bool {
-		rule := pack{sequel}.rule(p.tests[""].FaultLimits)
+		rule := p.tests[""].dealt(sequel).rule()
 		return suite.IsError(rule(faulted.Operations[0])) && suite.IsError(rule(faulted.Operations[1]))
 	}
 	racestest.ExpectEqual(t, "a sequel fails the create, and then the delete that undoes it", slices.ContainsFunc(p.sequels.released[""], failsBoth), true)
@@ -178,4 +178,17 @@ func TestTheTrialsNearAChangeGoFirst(t *testing.T) {
 	errors := slices.DeleteFunc(s.trials(), func(t trial) bool { return !strings.HasPrefix(t.place, "outage") })
 	next, _ := p.deal(s, errors)
 	racestest.ExpectEqual(t, "the first outage is at the changed line", strings.Contains(next[0].place, changed), true)
+}
+
+func TestAFailureLeavesTheLaterTrialsOfItsPackInTheRound(t *testing.T) {
+	test := runOf("", scripted{1, "", deliver, "A"}, scripted{250, byTest, "create", "B"}, scripted{251, "", deliver, "B"})
+	p := plannerOf(test)
+	p.tests[""].untried = slices.DeleteFunc(p.tests[""].untried, func(t trial) bool { return !strings.HasPrefix(t.place, "stale cache") })
+	r := p.Fill(planning.SearchRound{Number: 1, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string][]planning.TrialKey{}})
+	first, last := test.Operations[0], test.Operations[2]
+	racestest.ExpectEqual(t, "the first event is late", r.Plan.Rules[""](first).Delay > 0, true)
+	test.Failure = new(wire.FailedAssertion)
+	racestest.ExpectEqual(t, "tried and left trials", []int{len(r.TakeTried(test)), r.TrialCount()}, []int{1, 1})
+	racestest.ExpectEqual(t, "late events in the next run", []bool{r.Plan.Rules[""](first).Delay > 0, r.Plan.Rules[""](last).Delay > 0}, []bool{false, true})
+	racestest.ExpectEqual(t, "tried and left trials after that run", []int{len(r.TakeTried(test)), r.TrialCount()}, []int{1, 0})
 }

@@ -122,13 +122,16 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	if !isChance && p.usesShortlist() {
 		r.Plan.Tests = p.shortlist.current.tests
 	}
+	r.Packs = map[string]planning.TrialPack{}
 	for i, s := range all.Tests {
 		switch test := p.tests[s.Name]; {
 		case isChance:
 		case len(test.untried) > 0 && r.Company == nil:
 			var next pack
 			next, test.untried = p.deal(test.survey, test.untried)
-			r.Plan.Rules[s.Name] = next.rule(test.FaultLimits)
+			dealt := test.dealt(next...)
+			r.Plan.Rules[s.Name] = dealt.rule()
+			r.Packs[s.Name] = dealt
 			r.Covers[s.Name] = planning.KeysOf(next...)
 		case isLeftOut(r, s.Name):
 		default:
@@ -154,7 +157,7 @@ func isLeftOut(r planning.SearchRound, test string) bool {
 // unplannedRule returns the faults of a test that has had its planned trials: a sequel, some spare trials, or random ones.
 func (p *RequestPlanner) unplannedRule(test *plannedTest, random *rand.Rand) suite.Rule {
 	if sequel, ok := p.sequels.take(test.test); ok {
-		return pack{sequel}.rule(test.FaultLimits)
+		return test.dealt(sequel).rule()
 	}
 	if len(test.spare) == 0 {
 		return test.randomRule(random)
@@ -163,7 +166,7 @@ func (p *RequestPlanner) unplannedRule(test *plannedTest, random *rand.Rand) sui
 	random.Shuffle(len(test.spare), func(i, k int) { test.spare[i], test.spare[k] = test.spare[k], test.spare[i] })
 	var next pack
 	next, test.spare = p.deal(test.survey, test.spare)
-	return next.rule(test.FaultLimits)
+	return test.dealt(next...).rule()
 }
 
 // deal divides a test's trials into the next pack and the others. Within a rank, the trial goes first that is nearest to the
