@@ -85,7 +85,7 @@ See docs/guides/ci.md.`,
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
 	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the workflow")
 	c.Flags().BoolVar(&onlySuites, "suites", false, "set up only the envtest suites, and do not build or run the operator")
-	c.Flags().StringVar(&branch, "branch", "", "with --suites: the branch that the module's pull requests go to (default: the default branch, unless only another has the module)")
+	c.Flags().StringVar(&branch, "branch", "", "with --suites: the branch that the module's pull requests go to (default: the default branch)")
 	c.Flags().BoolVarP(&a.Verbose, "verbose", "v", false, "also print each scenario and every guess")
 	return c
 }

@@ -12,7 +12,8 @@ import (
 
 const remoteBranches = "refs/remotes/origin/"
 
-// chooseBranch sets the branch of a module that the default branch lacks. named is the value of --branch.
+// chooseBranch applies named, the value of --branch. Without it, the workflow stays that of the default branch, because a branch
+// that alone has the module may be about to be merged.
 func (s *InitSetup) chooseBranch(ctx context.Context, named string) error {
 	git := func(args ...string) (output string, ok bool) {
 		out, err := revision.Command(ctx, s.root, args...).Output()
@@ -25,22 +26,25 @@ func (s *InitSetup) chooseBranch(ctx context.Context, named string) error {
 	if ref, ok := git("symbolic-ref", "--quiet", remoteBranches+"HEAD"); ok {
 		defaults = []string{strings.TrimPrefix(ref, remoteBranches)}
 	}
-	branch := named
-	if branch == "" {
-		// The branch that HEAD tracks comes first, and then the newest that HEAD contains.
-		tracked, _ := git("for-each-ref", "--points-at=HEAD", "--format=%(if)%(HEAD)%(then)%(upstream)%(end)", "refs/heads")
-		merged, _ := git("for-each-ref", "--merged=HEAD", "--sort=-committerdate", "--format=%(refname)", remoteBranches)
-		for _, ref := range slices.Concat(defaults, strings.Fields(tracked), strings.Fields(merged)) {
-			name := strings.TrimPrefix(ref, remoteBranches)
-			if _, hasModule := git("rev-parse", "--quiet", "--verify", remoteBranches+name+":"+s.GoMod); hasModule {
-				branch = name
-				break
-			}
+	if named != "" {
+		if !slices.Contains(defaults, named) {
+			s.OtherBranch = named
+			s.Branches = strconv.Quote(literalPattern(named))
 		}
+		return nil
 	}
-	if branch != "" && !slices.Contains(defaults, branch) {
-		s.OtherBranch = branch
-		s.Branches = strconv.Quote(literalPattern(branch))
+	// The branch that HEAD tracks comes first, and then the newest that HEAD contains.
+	tracked, _ := git("for-each-ref", "--points-at=HEAD", "--format=%(if)%(HEAD)%(then)%(upstream)%(end)", "refs/heads")
+	merged, _ := git("for-each-ref", "--merged=HEAD", "--sort=-committerdate", "--format=%(refname)", remoteBranches)
+	for _, ref := range slices.Concat(defaults, strings.Fields(tracked), strings.Fields(merged)) {
+		name := strings.TrimPrefix(ref, remoteBranches)
+		if _, hasModule := git("rev-parse", "--quiet", "--verify", remoteBranches+name+":"+s.GoMod); !hasModule {
+			continue
+		}
+		if !slices.Contains(defaults, name) {
+			s.GuessedBranch = name
+		}
+		break
 	}
 	return nil
 }

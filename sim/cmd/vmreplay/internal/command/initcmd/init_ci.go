@@ -63,8 +63,10 @@ type InitSetup struct {
 	GoMod string
 	// Branches names the default branch, as the items of a YAML list.
 	Branches string
-	// OtherBranch, if set, has the module in place of the default branch. Branches then names it.
+	// OtherBranch is the value of --branch, unless that is the default branch. Branches then names it.
 	OtherBranch string
+	// GuessedBranch, if set, has the module while the default branch lacks it. It changes only the instructions.
+	GuessedBranch string
 	// Paths, if set, are the patterns of the only files for which the workflow runs, apart from its own.
 	Paths []string
 	// OwnWorkflow is the user's workflow that init has left in place of its own, relative to the root of the git repository.

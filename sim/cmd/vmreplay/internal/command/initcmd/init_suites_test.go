@@ -51,12 +51,17 @@ func TestAModuleOnAnotherBranch(t *testing.T) {
 			t.Fatalf("git %s: %v\n%s", args, err, out)
 		}
 	}
-	for _, c := range []struct{ module, flag, want string }{{"old", "", ""}, {"next", "", "v2"}, {"unpushed", "", ""}, {"next", "main", ""}, {"old", "v3", "v3"}} {
+	for _, c := range []struct{ module, flag, want, hint string }{
+		{"old", "", "", ""}, {"next", "", "", "v2"}, {"unpushed", "", "", ""}, {"next", "main", "", ""}, {"old", "v3", "v3", ""},
+	} {
 		s := &InitSetup{root: root, GoMod: c.module + "/go.mod", Gate: "gate"}
 		if err := s.chooseBranch(t.Context(), c.flag); err != nil || s.OtherBranch != c.want {
 			t.Errorf("%+v: found the branch %q and the error %v", c, s.OtherBranch, err)
 		}
 		text := s.fill(workflowText) + s.Instructions()
+		if strings.Contains(text, "again with --branch "+c.hint) != (c.hint != "") || strings.Contains(s.fill(workflowText), "v2") {
+			t.Errorf("%+v: expected a guessed branch only in a hint, found\n%s", c, text)
+		}
 		for _, part := range []string{`    branches: ["` + c.want + `"]`, `push: {branches: ["` + c.want + `"]}`, `'schedule' && '` + c.want + `' || ''`, "the default branch has the same file"} {
 			if strings.Contains(text, part) != (c.want != "") {
 				t.Errorf("%+v: expected %s only for another branch, found\n%s", c, part, text)
