@@ -73,6 +73,7 @@ type reader struct {
 	texts     map[string][]byte
 	globals   scope
 	topLevel  []ast.Decl
+	files     []*ast.File
 	// holdsSpec has each spec, and each node around one.
 	holdsSpec map[ast.Node]bool
 	scanned   map[ast.Node][]string
@@ -137,6 +138,7 @@ func (r *reader) read() (all []*declaration) {
 			r.globals.define(d)
 		}
 		r.topLevel = append(r.topLevel, file.Decls...)
+		r.files = append(r.files, file)
 		ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
 			if isGoTest(n) {
 				found = append(found, []ast.Node{n})

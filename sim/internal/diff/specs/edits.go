@@ -14,7 +14,10 @@ type TestEdits struct {
 	Tests []DeclaredTest
 	// ChangesSetUp reports a change that any test may depend on, such as one of TestMain, of a BeforeSuite or of a fake's method.
 	ChangesSetUp bool
-	// ChangesCode is false if the files differ at most in their comments, their layout and their imports.
+	// ChangesHeaders reports another build constraint, other blank imports, or another path under the name of an import. Each may
+	// switch tests on, so it implies ChangesSetUp and ChangesCode.
+	ChangesHeaders bool
+	// ChangesCode is false if the files differ at most in their comments, their layout and the imports that they add or remove.
 	ChangesCode bool
 }
 
@@ -25,7 +28,8 @@ type DeclaredTest struct {
 	First, Last int
 	IsSpec      bool
 	// IsEdited includes the test's set-up and helpers. IsNew reports that the base has neither its title nor its body.
-	IsEdited, IsNew bool
+	// IsRenamed reports that the base has its body under another title.
+	IsEdited, IsNew, IsRenamed bool
 }
 
 // CompareTests compares the test files of two revisions of a package, which are given by their names.
@@ -33,16 +37,19 @@ func CompareTests(baseFiles, headFiles map[string][]byte) TestEdits {
 	before, after := newReader(baseFiles), newReader(headFiles)
 	base, head := before.read(), after.read()
 	markEdits(head, base)
-	edits := TestEdits{ChangesSetUp: before.setUpDigest(base) != after.setUpDigest(head), ChangesCode: !slices.Equal(before.code(), after.code())}
+	edits := TestEdits{ChangesHeaders: after.headers(head).differFrom(before.headers(base))}
+	edits.ChangesSetUp = edits.ChangesHeaders || before.setUpDigest(base) != after.setUpDigest(head)
+	edits.ChangesCode = edits.ChangesHeaders || !slices.Equal(before.code(), after.code())
 	for _, d := range head {
 		if d.runsSpecs {
 			continue
 		}
 		isEarlierVersion := func(old *declaration) bool { return slices.Equal(old.body(), d.body()) }
+		isRenamed := d.edit == isNew && slices.ContainsFunc(base, isEarlierVersion)
 		mayBeEdited := d.isInHelper && edits.ChangesCode
 		edits.Tests = append(edits.Tests, DeclaredTest{
 			Title: d.title, File: d.file, First: d.first, Last: d.last, IsSpec: d.isSpec,
-			IsEdited: d.edit != unedited || mayBeEdited, IsNew: d.edit == isNew && !slices.ContainsFunc(base, isEarlierVersion),
+			IsEdited: d.edit != unedited || mayBeEdited, IsNew: d.edit == isNew && !isRenamed, IsRenamed: isRenamed,
 		})
 	}
 	return edits

@@ -60,3 +60,25 @@ func TestWhatAChangeDoesToTests(t *testing.T) {
 		}
 	}
 }
+
+func TestAChangeOfAHeaderMaySwitchTestsOn(t *testing.T) {
+	base := "//go:build flaky\n\n" + strings.Replace(editedSuite, `"testing"`, `("testing"; "a.example/client"; api "a.example/v1")`, 1)
+	for _, c := range []struct {
+		file, old, replacement string
+		want                   bool
+	}{
+		{"a_test.go", "//go:build flaky", "", true},
+		{"renamed_test.go", "//go:build flaky", "", true},
+		{"a_test.go", `"testing"`, `"testing"; _ "a.example/specs"`, true},
+		{"a_test.go", "a.example/v1", "a.example/v2", true},
+		{"a_test.go", "a.example/client", "b.example/client/v2", true},
+		{"a_test.go", `"testing"`, `"testing"; "time"`, false},
+		{"renamed_test.go", "package p", "// Words.\npackage p", false},
+	} {
+		head := strings.Replace(base, c.old, c.replacement, 1)
+		edits := CompareTests(map[string][]byte{"a_test.go": []byte(base)}, map[string][]byte{c.file: []byte(head)})
+		if edits.ChangesHeaders != c.want || edits.ChangesSetUp != c.want || edits.ChangesCode != c.want {
+			t.Errorf("%+v: found %+v", c, edits)
+		}
+	}
+}
