@@ -98,6 +98,9 @@ func (out *SearchText) details() (all []render.Section) {
 func (out *SearchText) answer() []render.Section {
 	all := []render.Section{{Label: "done", Text: out.headline()}}
 	if !out.hasSearched() {
+		if left := out.notes(findings.NoteNotRun); left != nil { // the change of --base may be in one of those
+			all = append(all, render.Section{Label: render.LabelNotTried, Text: strings.Join(left, "; ")})
+		}
 		return all
 	}
 	all = append(all, render.Section{Label: "tried", Text: out.tried()})
