@@ -72,7 +72,7 @@ func (g *gate) choose(ctx context.Context, s *suite.BuiltSuite) (choice, error) 
 
 // listingOf asks go list again only if the first listing cannot have the suite.
 func (g *gate) listingOf(ctx context.Context, s *suite.BuiltSuite) (launch.ListedSuite, error) {
-	for _, listed := range g.listed {
+	for _, listed := range g.listed.Suites {
 		if userfile.RealPath(listed.Dir) == userfile.RealPath(s.Dir) {
 			return listed, nil
 		}

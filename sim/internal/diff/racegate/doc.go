@@ -16,4 +16,7 @@
 //
 // If the base's own tests lack the race, the base's code runs with the tests of the working tree. A race that shows there is old,
 // and fails the change only if its test can fail without an injected error.
+//
+// An old race may fail several tests. Each of them that the change adds or edits is judged by itself, with a short search for a
+// failure without an injected error.
 package racegate

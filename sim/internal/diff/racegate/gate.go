@@ -23,7 +23,7 @@ type gate struct {
 	limits  findings.Limits
 	change  *change
 	// listed holds the suites that the user's arguments select. It is empty if only their build can tell which those are.
-	listed []launch.ListedSuite
+	listed launch.SuiteListing
 }
 
 // Search searches the tests that reach the change since o.Base, and asks that revision about each finding.
@@ -39,11 +39,11 @@ func Search(ctx context.Context, o gotest.Options, l findings.Limits) (*summary.
 			return nil, cmp.Or(ctx.Err(), err)
 		}
 	}
-	if len(g.listed) == 0 {
+	if len(g.listed.Suites) == 0 {
 		return g.search(ctx, o.Args, 0)
 	}
 	var reached []string
-	for _, s := range g.listed {
+	for _, s := range g.listed.Suites {
 		if len(c.filesReaching(s, slices.Concat(o.Args, o.Env))) > 0 {
 			reached = append(reached, s.ImportPath)
 		}
@@ -52,7 +52,7 @@ func Search(ctx context.Context, o gotest.Options, l findings.Limits) (*summary.
 		return g.withoutSearch(ctx), nil
 	}
 	given := goargs.Parse(o.Args)
-	return g.search(ctx, slices.Concat(given.Except(), reached, given.Rest), len(g.listed)-len(reached))
+	return g.search(ctx, slices.Concat(given.Except(), reached, given.Rest), len(g.listed.Suites)-len(reached))
 }
 
 // withoutSearch returns the outcome of a change that none of the listed suites reaches.
@@ -60,7 +60,8 @@ func (g *gate) withoutSearch(ctx context.Context) *summary.SearchText {
 	here := userfile.Absolute(".")
 	j := &g.options.Judging
 	collector := findings.NewCollector(j, &suite.BuiltSuite{Dir: here, Module: suite.ModuleOf(here)})
-	g.describe(collector, len(g.listed))
+	g.describe(collector, len(g.listed.Suites))
+	collector.NoteNotRun(g.listed.NotRun)
 	return summary.OfSearch(findings.Conclude(ctx, j, []*findings.SuiteCollector{collector}))
 }
 
@@ -71,6 +72,9 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 		return nil, err
 	}
 	defer release()
+	if len(g.listed.Suites) > 0 { // args name only the reached suites
+		built.NotRun = g.listed.NotRun
+	}
 	choices := make([]choice, len(built.Suites))
 	targets := make([]*suite.BuiltSuite, len(built.Suites))
 	var changed []races.ChangedLines
@@ -95,8 +99,8 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 		}
 		collector := built.Collectors[i]
 		collector.NoteChange(choices[i].reason)
-		j := &suiteJudge{gate: g, head: built.Suites[i], edits: choices[i].edits, report: report}
-		origins, err := j.judge(ctx, collector.Accepts)
+		j := &suiteJudge{gate: g, head: built.Suites[i], edits: choices[i].edits, report: report, isAccepted: collector.Accepts}
+		origins, err := j.judge(ctx)
 		if err != nil {
 			return nil, err
 		}

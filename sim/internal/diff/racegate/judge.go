@@ -1,11 +1,9 @@
 package racegate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
@@ -14,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A suiteJudge finds the origins of the races of one suite.
@@ -26,11 +23,16 @@ type suiteJudge struct {
 	report *races.SuiteReport
 	// base is the base as it is, and oldCode the base with the tests of the working tree. Each is nil until a race needs it.
 	base, oldCode *earlierSuite
+	// isAccepted reports whether a race is known without the base.
+	isAccepted func(*races.Race) bool
+	// origins is the result of judge, and plainRuns holds the results of plainTest.
+	origins   map[string]findings.RaceOrigin
+	plainRuns map[*suite.BuiltSuite]*suite.SuiteResult
 }
 
 // judge returns the origins of the report's races by their IDs. It may finish, replace and add races. After a signal, the races
 // that it has not come to are unjudged.
-func (j *suiteJudge) judge(ctx context.Context, isAccepted func(*races.Race) bool) (map[string]findings.RaceOrigin, error) {
+func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin, error) {
 	defer func() {
 		j.base.close()
 		j.oldCode.close()
@@ -38,33 +40,31 @@ func (j *suiteJudge) judge(ctx context.Context, isAccepted func(*races.Race) boo
 	if err := j.finishAnalyses(ctx); err != nil {
 		return nil, err
 	}
-	origins := map[string]findings.RaceOrigin{}
-	pending := slices.Clone(j.report.Races)
-	for ; len(pending) > 0; pending = pending[1:] {
-		race := pending[0]
-		if race.IsUnfinished || !races.IsOfFailingTest(race) || isAccepted(race) {
+	j.origins = map[string]findings.RaceOrigin{}
+	j.plainRuns = map[*suite.BuiltSuite]*suite.SuiteResult{}
+	interrupted := findings.RaceOrigin{Kind: findings.Unjudged, Evidence: "the comparison with the base was interrupted"}
+	found := slices.Clone(j.report.Races)
+	for _, race := range found {
+		if race.IsUnfinished || !races.IsOfFailingTest(race) || j.isAccepted(race) {
 			continue
 		}
 		origin, err := j.originOf(ctx, race)
-		if err == nil && origin.Kind == findings.Exposed {
-			var flake *races.Race
-			flake, err = j.searchFlake(ctx, race)
-			isAdded := flake != nil && j.takeFlake(flake)
-			if isAdded {
-				pending = append(pending, flake)
-			}
-			if isAdded && flake.ID == race.ID {
-				continue
-			}
-		}
 		if ctx.Err() != nil {
-			origin = findings.RaceOrigin{Kind: findings.Unjudged, Evidence: "the comparison with the base was interrupted"}
+			origin = interrupted
 		} else if err != nil {
 			return nil, err
 		}
-		origins[race.ID] = origin
+		j.origins[race.ID] = origin
 	}
-	return origins, nil
+	for _, race := range found {
+		if err := j.judgeChangedTests(ctx, race); err != nil {
+			if ctx.Err() == nil {
+				return nil, err
+			}
+			j.origins[race.ID] = interrupted
+		}
+	}
+	return j.origins, nil
 }
 
 // originOf asks the base about a race.
@@ -84,7 +84,7 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 	case onBase.presence == unknown:
 		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: fmt.Sprintf("on %s, %s", name, onBase.evidence)}, nil
 	case onBase.presence == present:
-		return j.originOfOld(ctx, race)
+		return findings.RaceOrigin{Kind: findings.Inherited, Evidence: fmt.Sprintf("%s has it too", name)}, nil
 	}
 	introduced := findings.RaceOrigin{Kind: findings.Introduced, Evidence: fmt.Sprintf("it is new: on %s, %s", name, onBase.evidence)}
 	if race.Class == races.TestRace || !j.edits.ChangesCode {
@@ -103,76 +103,6 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 		return findings.RaceOrigin{Kind: findings.Exposed, Evidence: exposes + "; it needs an injected error, so it adds no flake"}, nil
 	}
 	return findings.RaceOrigin{Kind: findings.Introduced, Evidence: exposes + "; it needs no injected error, so the change adds a flake"}, nil
-}
-
-// originOfOld is for a race that the base has. The search reports a race once, so a new test that fails for it is among the others.
-func (j *suiteJudge) originOfOld(ctx context.Context, race *races.Race) (findings.RaceOrigin, error) {
-	inherited := findings.RaceOrigin{Kind: findings.Inherited, Evidence: fmt.Sprintf("%s has it too", j.change.base.Revision)}
-	if race.Schedule.HasErrors() {
-		return inherited, nil
-	}
-	for _, name := range race.Also {
-		if !mayBeNew(name, j.edits) {
-			continue
-		}
-		lacksTest, err := j.lacksTest(ctx, j.base.suite, name)
-		if err != nil || lacksTest {
-			evidence := fmt.Sprintf("%s, but the new test %q fails for it as well, so the change adds a flake", inherited.Evidence, name)
-			return findings.RaceOrigin{Kind: findings.Introduced, Evidence: evidence}, err
-		}
-	}
-	return inherited, nil
-}
-
-// mayBeNew is false for the full name of a test that the change has only renamed, moved or edited.
-func mayBeNew(name string, edits specs.TestEdits) bool {
-	top, _, _ := strings.Cut(name, "/")
-	isDeclared := false
-	for _, d := range edits.Tests {
-		isItsSpec := d.IsSpec && strings.HasSuffix(name, d.Title)
-		if isItsSpec || d.Title == top {
-			if d.IsNew {
-				return true
-			}
-			isDeclared = true
-		}
-	}
-	return !isDeclared && edits.ChangesCode
-}
-
-// searchFlake returns a race that fails the test of another without an injected error, or nil. The search of the suite may have
-// taken such a failure for a repeat of that other race.
-func (j *suiteJudge) searchFlake(ctx context.Context, race *races.Race) (*races.Race, error) {
-	goal := &races.ReportedFailure{Tests: race.Schedule.Plan().Tests, Matches: func(*wire.FailedAssertion) bool { return true }}
-	needsNoError := func(found *races.Race) bool { return !found.Schedule.HasErrors() }
-	report, flake, err := j.searchBriefly(ctx, j.head, race, goal, needsNoError)
-	if flake != nil || err != nil {
-		return flake, err
-	}
-	if i := slices.IndexFunc(report.Races, needsNoError); i >= 0 { // it is unfinished, and leaves the command without a verdict
-		return report.Races[i], nil
-	}
-	for _, f := range report.Unsettled {
-		if !f.NeedsError {
-			j.report.Unsettled = races.WithFailed(j.report.Unsettled, f)
-		}
-	}
-	j.report.NoVerdict = cmp.Or(j.report.NoVerdict, report.NoVerdict)
-	return nil, nil
-}
-
-// takeFlake enters a race without errors into the report, and reports whether the report has lacked it.
-func (j *suiteJudge) takeFlake(flake *races.Race) bool {
-	i := slices.IndexFunc(j.report.Races, func(known *races.Race) bool { return known.ID == flake.ID })
-	switch {
-	case i < 0:
-		j.report.Races = append(j.report.Races, flake)
-	case j.report.Races[i].Schedule.HasErrors():
-		j.report.Races[i] = flake
-	default:
-		return false
-	}
-	return true
 }
 
 // finishAnalyses completes what the end of the search has cut short, for at most as long again. An old race would otherwise leave

@@ -14,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 )
@@ -110,7 +109,7 @@ func (j *suiteJudge) showsSameRace(ctx context.Context, pair racePair, r replay.
 		return r.Failure.DataRace != nil, nil
 	}
 	hasSameSchedule := r.Outcome == similar.Fails
-	if hasSameSchedule && pair.failsAlike(r.Failure) {
+	if hasSameSchedule && pair.failsAtSameAssertion(r.Failure) {
 		return true, nil
 	}
 	seen := &races.Race{Test: r.Race.Test, Failure: *r.Failure, Schedule: r.Schedule}
@@ -172,13 +171,4 @@ func (j *suiteJudge) searchBriefly(ctx context.Context, s *suite.BuiltSuite, rac
 		err = nil
 	}
 	return reports[0], wanted, err
-}
-
-// lacksTest reports whether a suite has no test or spec of some name.
-func (j *suiteJudge) lacksTest(ctx context.Context, s *suite.BuiltSuite, name string) (bool, error) {
-	r, err := analysis.RunOnce(ctx, s, j.options.Runner, s.Case(s.Seed, &suite.FaultPlan{}))
-	if err != nil || r == nil {
-		return false, errors.Join(err, ctx.Err())
-	}
-	return r.Test(name) == nil, nil
 }

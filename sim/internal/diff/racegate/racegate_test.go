@@ -5,10 +5,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
@@ -133,6 +135,81 @@ func TestASelectionKeepsTheUsersFilters(t *testing.T) {
 	} {
 		if got := chosen.applyTo(&suite.BuiltSuite{Args: suite.Args{given}}).Args; !slices.Equal(got, want) {
 			t.Errorf("expected %q, found %q", want, got)
+		}
+	}
+}
+
+func TestEqualLinesAndSupersededIDsDoNotMakeARaceOld(t *testing.T) {
+	const text = "first()\n}).Should(Succeed())\nsecond()\n}).Should(Succeed())\n"
+	s := &suite.BuiltSuite{Module: suite.Module{Dir: testfiles.New(t, map[string]string{"a_test.go": text, "b_test.go": text})}}
+	raceAt := func(id, file string, line int) *races.Race {
+		at := wire.StackLine{File: file, Line: line}
+		return &races.Race{ID: id, Cause: at, Failure: wire.FailedAssertion{Place: at}}
+	}
+	for name, c := range map[string]struct {
+		race, old               *races.Race
+		isSameAssertion, isSame bool
+	}{
+		"a unique line":      {raceAt("new", "a_test.go", 1), raceAt("old", "a_test.go", 1), true, true},
+		"another file":       {raceAt("new", "a_test.go", 1), raceAt("old", "b_test.go", 1), false, true},
+		"a repeated line":    {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 2), false, true},
+		"an equal line":      {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 4), false, false},
+		"a superseded ID":    {raceAt("new", "a_test.go", 1), raceAt("shared", "a_test.go", 3), false, false},
+		"the alias of an ID": {raceAt("new", "a_test.go", 1), raceAt("alias", "a_test.go", 3), false, true},
+	} {
+		c.race.OtherIDs = races.OtherIDs{Alias: "alias", Superseded: []string{"shared"}}
+		pair := racePair{race: c.race, head: s, base: s}
+		if got := pair.failsAtSameAssertion(&c.old.Failure); got != c.isSameAssertion {
+			t.Errorf("%s: expected %v for the assertion, found %v", name, c.isSameAssertion, got)
+		}
+		if got := pair.isSame(c.old, true); got != c.isSame {
+			t.Errorf("%s: expected %v for the race, found %v", name, c.isSame, got)
+		}
+	}
+}
+
+func TestWhichTestsOfAnOldRaceAreJudged(t *testing.T) {
+	edits := specs.TestEdits{ChangesCode: true, Tests: []specs.DeclaredTest{
+		{Title: "TestKept"}, {Title: "TestEdited", IsEdited: true}, {Title: "TestNew", IsEdited: true, IsNew: true},
+		{Title: "TestRenamed", IsEdited: true, IsRenamed: true}, {Title: "reads a/b", IsSpec: true, IsEdited: true},
+	}}
+	for name, want := range map[string]testEdit{
+		"TestKept/case":     {},
+		"TestRenamed/case":  {},
+		"TestEdited":        {isEdited: true},
+		"A store reads a/b": {isEdited: true},
+		"TestEdited/case":   {isEdited: true, mayBeNew: true},
+		"TestNew":           {isEdited: true, mayBeNew: true},
+		"A library's spec":  {isEdited: true, mayBeNew: true},
+	} {
+		if got := editOfTest(name, edits); got != want {
+			t.Errorf("%s: expected %+v, found %+v", name, want, got)
+		}
+	}
+	edits.ChangesHeaders = true
+	if !editOfTest("TestKept", edits).mayBeNew {
+		t.Error("expected that a build constraint may have hidden a test in the base")
+	}
+}
+
+func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
+	for _, c := range []struct {
+		known, flake, want findings.RaceOriginKind
+		shown, also        string
+	}{
+		{findings.Inherited, findings.Introduced, findings.Introduced, "changed", "old"},
+		{findings.Exposed, findings.Unjudged, findings.Unjudged, "changed", "old"},
+		{findings.Inherited, findings.Inherited, findings.Inherited, "old", "changed"},
+		{findings.Introduced, findings.Unjudged, findings.Introduced, "old", "changed"},
+	} {
+		j := &suiteJudge{
+			report:  &races.SuiteReport{Races: []*races.Race{{ID: "id", Test: wire.Test{Name: "old"}}}},
+			origins: map[string]findings.RaceOrigin{"id": {Kind: c.known}},
+		}
+		j.takeFlake(&races.Race{ID: "id", Test: wire.Test{Name: "changed"}}, findings.RaceOrigin{Kind: c.flake})
+		race := j.report.Races[0]
+		if got := j.origins["id"].Kind; got != c.want || race.Test.Name != c.shown || !slices.Equal(race.Also, []string{c.also}) {
+			t.Errorf("%+v: found the origin %v for %s and %q", c, got, race.Test.Name, race.Also)
 		}
 	}
 }

@@ -18,16 +18,22 @@ type racePair struct {
 	head, base *suite.BuiltSuite
 }
 
-// failsAlike reports whether a failure of the base is at the race's assertion.
+// failsAlike reports whether a failure of the base may be at the race's assertion.
 func (p racePair) failsAlike(f *wire.FailedAssertion) bool {
 	return textOf(p.base, f.Place) == textOf(p.head, p.race.Failure.Place)
+}
+
+// failsAtSameAssertion is like failsAlike, but leaves no doubt. Many assertions end with a line such as "}).Should(Succeed())".
+func (p racePair) failsAtSameAssertion(f *wire.FailedAssertion) bool {
+	own := p.race.Failure.Place
+	return p.failsAlike(f) && f.Place.File == own.File && isUnique(p.base, f.Place) && isUnique(p.head, own)
 }
 
 // isSame reports whether a race of the base is the pair's race. hasSameSchedule reports that the race's own schedule shows it.
 //
 // The IDs differ if the change has edited the blamed line. The base's line is then gone, and both lines are in one function.
 func (p racePair) isSame(old *races.Race, hasSameSchedule bool) bool {
-	if p.race.HasID(old.ID, p.race.Test.Name) || old.HasID(p.race.ID, old.Test.Name) {
+	if hasOwnID(*p.race, old.ID) || hasOwnID(*old, p.race.ID) {
 		return true
 	}
 	hasSameSymptom := hasSameSchedule || p.failsAlike(&old.Failure)
@@ -36,10 +42,17 @@ func (p racePair) isSame(old *races.Race, hasSameSchedule bool) bool {
 	}
 	blamed := textOf(p.base, old.Cause)
 	if blamed == textOf(p.head, p.race.Cause) {
-		return true
+		isUnambiguous := isUnique(p.base, old.Cause) && isUnique(p.head, p.race.Cause)
+		return isUnambiguous || textAbove(p.base, old.Cause) == textAbove(p.head, p.race.Cause)
 	}
 	isEdited := !slices.Contains(linesOf(p.head, p.race.Cause.File), blamed)
 	return isEdited && old.Cause.File == p.race.Cause.File && suite.TopFunction(old.Cause) == suite.TopFunction(p.race.Cause)
+}
+
+// hasOwnID ignores the superseded IDs, which other mistakes may have shared with a race.
+func hasOwnID(r races.Race, id string) bool {
+	r.OtherIDs.Superseded = nil
+	return r.HasID(id, r.Test.Name)
 }
 
 // haveSameTrigger reports whether two schedules have one kind of fault, and fail the same operations. One line may have an old race
@@ -67,6 +80,17 @@ func textOf(s *suite.BuiltSuite, at wire.StackLine) string {
 		return at.String()
 	}
 	return lines[at.Line-1]
+}
+
+func textAbove(s *suite.BuiltSuite, at wire.StackLine) string {
+	at.Line--
+	return textOf(s, at)
+}
+
+// isUnique reports whether no other line of the same file has the text of a line.
+func isUnique(s *suite.BuiltSuite, at wire.StackLine) bool {
+	text := textOf(s, at)
+	return len(slices.DeleteFunc(linesOf(s, at.File), func(line string) bool { return line != text })) <= 1
 }
 
 // linesOf returns the lines of a file with single spaces between their words.

@@ -102,7 +102,7 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	case i >= 0: // its saved schedule fails too, so the file stays
 		f.File, f.Notes = l.report.Findings[i].File, append(f.Notes, "saved in "+l.report.Findings[i].File)
 		l.report.Findings = slices.Delete(l.report.Findings, i, i+1)
-	case l.Judging.Save && races.IsOfFailingTest(r) && !origin.isOld(): // a probe only asks a question, so the user saves it by its ID
+	case l.Judging.Save && races.IsOfFailingTest(r) && !origin.IsOld(): // a probe only asks a question, so the user saves it by its ID
 		f.File = l.save(file)
 	case err != nil:
 		f.Replay, f.Notes = l.report.Suite.Command, append(f.Notes, "no command will know the ID, because the cache cannot be written: "+err.Error())

@@ -30,7 +30,8 @@ const (
 	Exposed
 )
 
-func (o RaceOrigin) isOld() bool { return o.Kind == Inherited || o.Kind == Exposed }
+// IsOld reports whether the race lets the change pass.
+func (o RaceOrigin) IsOld() bool { return o.Kind == Inherited || o.Kind == Exposed }
 
 // SetOrigins takes the origins of races by their IDs, before AddSearch. A race without one counts as in any other search.
 func (l *SuiteCollector) SetOrigins(origins map[string]RaceOrigin) { l.origins = origins }
@@ -43,7 +44,7 @@ func (l *SuiteCollector) NoteChange(text string) { l.note(NoteBase, verdict.Pass
 
 func (l *SuiteCollector) applyOrigin(f *finding.Finding, o RaceOrigin) {
 	switch {
-	case o.isOld():
+	case o.IsOld():
 		f.Known = &finding.Known{ID: f.ID, Scenario: l.report.Scenario, Reason: o.Evidence, Budget: 1, Depth: 1}
 	case o.Kind == Introduced:
 		f.Notes = append(f.Notes, o.Evidence)

@@ -43,10 +43,11 @@ type BuiltSearch struct {
 	// Suites holds the suites of the command. Collectors has one for each, and then those that only replay saved findings.
 	Suites     []*suite.BuiltSuite
 	Collectors []*findings.SuiteCollector
+	// NotRun has the packages that Conclude names as left out.
+	NotRun session.GoTestRecord
 
 	options Options
 	limits  findings.Limits
-	total   session.GoTestRecord
 	took    time.Duration
 }
 
@@ -67,7 +68,7 @@ func BeginSearch(ctx context.Context, o Options, l findings.Limits, args []strin
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &BuiltSearch{Suites: built.Suites, options: o, limits: l, total: built.Total}
+	s := &BuiltSearch{Suites: built.Suites, options: o, limits: l, NotRun: built.Total}
 	if err := s.openCollectors(ctx, built); err != nil {
 		release()
 		return nil, nil, err
@@ -131,7 +132,7 @@ func (s *BuiltSearch) Conclude(ctx context.Context, reports []*races.SuiteReport
 		sayYields(&s.options, r)
 		s.Collectors[i].RecordDuration(s.took, s.limits)
 	}
-	s.Collectors[0].NoteNotRun(s.total)
+	s.Collectors[0].NoteNotRun(s.NotRun)
 	return summary.OfSearch(findings.Conclude(ctx, &s.options.Judging, s.Collectors))
 }
 

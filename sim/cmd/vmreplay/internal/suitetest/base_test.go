@@ -135,14 +135,17 @@ func (c gatedRepository) gate(code int, patterns ...string) string {
 func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 	t.Run("a change that no suite reaches", func(t *testing.T) {
 		c := storeRepository(t)
+		write(t, c.module(), map[string]string{"store/slow_test.go": "//go:build slow\n\npackage store\n"})
+		c.commit()
 		c.edit("README.md", "words", "other words")
 		c.edit("store/store.go", "type Store", "// A comment\ntype Store")
-		c.gate(exitOK, `^done nothing was searched`, `has 2 files, and reaches no test of 1 suite`)
+		c.gate(exitOK, `^done nothing was searched`, `has 2 files, and reaches no test of 1 suite`, `some tests of the suite ./store need -tags slow`)
 	})
 	t.Run("an old race in edited code", func(t *testing.T) {
 		c := storeRepository(t)
+		write(t, c.module(), map[string]string{"unit/unit_test.go": "package unit\n"})
 		c.edit("store/store.go", "go s.add(name)", "// moved\n\tgo s.add(name + name)")
-		c.gate(exitOK, `^known \w+, .*TestLater`, `^done 0 new findings, 1 known`, `1 of the 2 tests of ./store: 0 new or edited, and 1 more`)
+		c.gate(exitOK, `^known \w+, .*TestLater`, `^done 0 new findings, 1 known`, `1 of the 2 tests of ./store: 0 new or edited, and 1 more`, `1 package of ordinary tests`)
 	})
 	t.Run("a new race", func(t *testing.T) {
 		c := storeRepository(t)
@@ -160,6 +163,12 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		const again = "func TestAgain(t *testing.T) {\n\tvar s Store\n\ts.Later(\"db\")\n\tif s.Count() < 1 {\n\t\tt.Error(\"empty\")\n\t}\n}\n\n"
 		c.edit("store/store_test.go", "func TestNow", again+"func TestNow")
 		c.gate(exitFailed, `^1\. "TestAgain" fails`, `1 of the 3 tests of ./store: 1 new or edited`)
+	})
+	t.Run("an edited test with an old race", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store_test.go", `s.Now("web")`, `s.Later("web")`)
+		c.edit("store/store.go", "go s.add(name)", "go s.add(name + name)") // the search then has TestLater too
+		c.gate(exitFailed, `^1\. "TestNow" fails`, `^done 1 new finding`)
 	})
 	t.Run("a base that does not build", func(t *testing.T) {
 		c := storeRepository(t)

@@ -44,7 +44,8 @@ suite, it simulates them. Every run also replays the findings that --save has ke
 See docs/guides/test.md.
 
 With --base, the search judges a change: it takes the tests that the change edits or that run
-changed code, and fails only for a finding that the base does not have.
+changed code, and fails only for a finding that the base does not have. It may skip the suites
+that the change does not reach, with their saved findings.
 
 With --shard and --out, it runs one part of the packages, for one job of a CI matrix.
 vmreplay merge gives the verdict of all parts. See docs/guides/ci.md.

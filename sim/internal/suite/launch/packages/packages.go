@@ -29,7 +29,8 @@ type GoListEntry struct {
 	Folders []string
 }
 
-func (l GoListEntry) hasErrors() bool { return l.Error != nil || l.DepsErrors != nil }
+// HasErrors reports whether the package or one of its dependencies cannot be loaded.
+func (l GoListEntry) HasErrors() bool { return l.Error != nil || l.DepsErrors != nil }
 
 // HasPackage reports whether some import paths from go list name a package. That command writes "path [other.test]" for a
 // package that is compiled again for a test: the package under test, and each one that imports it.
@@ -103,9 +104,9 @@ func Classify(all []GoListEntry, simulated SimulationScope, tags []string) (s Pa
 		}
 		binary := IndexOfBinary(all, p)
 		linksEnvtest := binary >= 0 && HasPackage(all[binary].Deps, libraries.Envtest)
-		hasErrors := binary < 0 || p.hasErrors() || all[binary].hasErrors()
+		hasErrors := binary < 0 || p.HasErrors() || all[binary].HasErrors()
 		switch {
-		case binary < 0 && !p.hasErrors():
+		case binary < 0 && !p.HasErrors():
 			s.Untested = append(s.Untested, p.ImportPath)
 		case binary < 0:
 			s.Broken = append(s.Broken, p.ImportPath)
