@@ -39,7 +39,7 @@ var writeRules = []analysis.NamedRule[*lastingFailure]{
 
 // A lastingFailure holds two runs with the same pause, of which only the one with the faults fails.
 type lastingFailure struct {
-	*analysis.FailureAnalysis
+	analysis *analysis.FailureAnalysis
 	// patient is the schedule with the faults and the pause, and stuck its run.
 	patient        races.Schedule
 	stuck, passing *suite.TestRun
@@ -55,7 +55,7 @@ type lastingFailure struct {
 func newLastingFailure(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun) *lastingFailure {
 	stuck := a.ScenarioIn(a.Run(patient))
 	f := &lastingFailure{
-		FailureAnalysis: a, patient: patient, stuck: stuck, passing: passing,
+		analysis: a, patient: patient, stuck: stuck, passing: passing,
 		wrong: runquery.StateDifference(stuck, passing), other: runquery.OtherWrite(stuck, passing), racing: runquery.OvertakingWrite(stuck, passing),
 	}
 	stays := fmt.Sprintf("the state is still wrong %v after the fault", runquery.Rounded(stuck.End-runquery.QuietSince(stuck)))
@@ -74,14 +74,14 @@ func (f *lastingFailure) evidence(clause string) []string {
 // inStep returns the test of a run in which it waits after each of its writes.
 func (f *lastingFailure) inStep() *suite.TestRun {
 	if f.paced == nil {
-		f.paced = inStep(f.FailureAnalysis, f.patient, f.ShortPause())
+		f.paced = inStep(f.analysis, f.patient, f.analysis.ShortPause())
 	}
 	return f.paced
 }
 
 // blameLateness blames the test's last late request.
 func (f *lastingFailure) blameLateness(evidence string) analysis.ControlVerdict {
-	return f.BlameTest(runquery.Last(f.Operations(), runquery.HasFault), f.passing, evidence)
+	return f.analysis.BlameTest(runquery.Last(f.analysis.Operations(), runquery.HasFault), f.passing, evidence)
 }
 
 // failsAtOnce holds if the test fails right after the fault in spite of the pause.
@@ -91,7 +91,7 @@ func (f *lastingFailure) failsAtOnce() (_ analysis.ControlVerdict, holds bool) {
 
 // isOnlyLookLate needs faults that delay nothing but the test's last reads.
 func (f *lastingFailure) isOnlyLookLate() (_ analysis.ControlVerdict, holds bool) {
-	if !isOnlyTestLate(f.Schedule) || runquery.DelaysAWrite(f.Failing) {
+	if !isOnlyTestLate(f.analysis.Schedule) || runquery.DelaysAWrite(f.analysis.Failing) {
 		return analysis.ControlVerdict{}, false
 	}
 	return f.blameLateness("only the test is late, and it writes nothing afterwards: it relies on being faster than the controller"), true
@@ -101,22 +101,22 @@ func (f *lastingFailure) isOnlyLookLate() (_ analysis.ControlVerdict, holds bool
 func (f *lastingFailure) isRepairedByResync() (_ analysis.ControlVerdict, holds bool) {
 	at := (runquery.QuietSince(f.stuck) + f.stuck.End) / 2
 	bug := analysis.BlameLostWakeUp(f.stays[0])
-	resynced := f.Resynced(f.patient, at, wire.ResyncControllerRuntime)
-	if f.GetsFurther(resynced) {
+	resynced := f.analysis.Resynced(f.patient, at, wire.ResyncControllerRuntime)
+	if f.analysis.GetsFurther(resynced) {
 		return bug, true
 	}
 	if hasOtherQueues(f.stuck) {
-		resynced = f.Resynced(f.patient, at, wire.ResyncAllQueues)
+		resynced = f.analysis.Resynced(f.patient, at, wire.ResyncAllQueues)
 	}
-	if !f.GetsFurther(resynced) {
-		f.stays = f.evidence(describeResync(f.FailureAnalysis, resynced))
+	if !f.analysis.GetsFurther(resynced) {
+		f.stays = f.evidence(describeResync(f.analysis, resynced))
 		return analysis.ControlVerdict{}, false
 	}
 	v := analysis.FirstVerdict(writeRules, f)
 	if v.Class == races.TestRace {
 		return v, true
 	}
-	if !f.Schedule.HasErrors() { // released IDs do not depend on other queues; with an error, v would have been no finding
+	if !f.analysis.Schedule.HasErrors() { // released IDs do not depend on other queues; with an error, v would have been no finding
 		bug.ForID = &v
 	}
 	return bug, true
@@ -125,10 +125,10 @@ func (f *lastingFailure) isRepairedByResync() (_ analysis.ControlVerdict, holds 
 // isOnlyWriteLate needs faults that delay nothing but the test.
 func (f *lastingFailure) isOnlyWriteLate() (_ analysis.ControlVerdict, holds bool) {
 	switch {
-	case !isOnlyTestLate(f.Schedule):
+	case !isOnlyTestLate(f.analysis.Schedule):
 		return analysis.ControlVerdict{}, false
 	case f.other != nil:
-		return f.BlameTest(f.other, f.passing, "the test writes something else if the controller is ahead of it"), true
+		return f.analysis.BlameTest(f.other, f.passing, "the test writes something else if the controller is ahead of it"), true
 	case f.wrong == "":
 		return f.blameLateness("the cluster ends as in a passing run, and only the test is late: it relies on being faster than the controller"), true
 	}
@@ -146,19 +146,19 @@ func (f *lastingFailure) isMisledByRead() (_ analysis.ControlVerdict, holds bool
 	if f.other == nil {
 		return analysis.ControlVerdict{}, false
 	}
-	return controlEarlyReads(f.FailureAnalysis, f.patient, f.TestIn(f.Run(f.patient)), f.other, f.ShortPause())
+	return controlEarlyReads(f.analysis, f.patient, f.analysis.TestIn(f.analysis.Run(f.patient)), f.other, f.analysis.ShortPause())
 }
 
 // isCuredInStep needs a test that passes if it waits after each of its writes.
 func (f *lastingFailure) isCuredInStep() (_ analysis.ControlVerdict, holds bool) {
 	const curedByWaiting = "the test passes if it waits for the controllers after each of its writes"
 	switch {
-	case !f.GetsFurther(f.inStep()):
+	case !f.analysis.GetsFurther(f.inStep()):
 		return analysis.ControlVerdict{}, false
 	case f.other != nil:
-		return f.BlameTest(f.other, f.passing, "the test reads an unfinished state, and then makes other writes than in a passing run", curedByWaiting), true
+		return f.analysis.BlameTest(f.other, f.passing, "the test reads an unfinished state, and then makes other writes than in a passing run", curedByWaiting), true
 	case f.wrong == "":
-		return f.BlameTest(cmp.Or(f.racing, runquery.FailedRead(f.Failing)), f.passing, "the cluster ends as in a passing run", curedByWaiting), true
+		return f.analysis.BlameTest(cmp.Or(f.racing, runquery.FailedRead(f.analysis.Failing)), f.passing, "the cluster ends as in a passing run", curedByWaiting), true
 	}
 	v := analysis.Undecided(f.evidence(curedByWaiting + ", but a user need not wait: if users may act as the test does, fix the controller")...)
 	v.TestOperation = f.racing
@@ -175,7 +175,7 @@ func (f *lastingFailure) endsAsUsual() (_ analysis.ControlVerdict, holds bool) {
 
 // failsInStep needs a test that waits after each of its writes, and then fails only with the faults.
 func (f *lastingFailure) failsInStep() (_ analysis.ControlVerdict, holds bool) {
-	if !f.FailsAgain(f.inStep()) || !f.GetsFurther(inStep(f.FailureAnalysis, f.Plain(f.Schedule), f.ShortPause())) {
+	if !f.analysis.FailsAgain(f.inStep()) || !f.analysis.GetsFurther(inStep(f.analysis, f.analysis.Plain(f.analysis.Schedule), f.analysis.ShortPause())) {
 		return analysis.ControlVerdict{}, false
 	}
 	return analysis.ControlVerdict{Class: races.ControllerBug, Evidence: f.evidence("the test fails too if it waits for the controllers after each of its writes")}, true

@@ -17,7 +17,7 @@ import (
 // stallRules judge a failure whose schedule has only stalls. The first rule that holds decides.
 var stallRules = []analysis.NamedRule[*stalledFailure]{
 	{Name: "tight limit", Judge: (*stalledFailure).needsLongerLimit},
-	{Name: "parallel tests", Judge: (*stalledFailure).ControlParallel},
+	{Name: "parallel tests", Judge: (*stalledFailure).isDisturbedInParallel},
 	{Name: "unapplied stall", Judge: (*stalledFailure).hasNoStall},
 	{Name: "rejected write", Judge: (*stalledFailure).failsAtOwnWrite},
 	{Name: "test goes on during the stall", Judge: (*stalledFailure).failsDuringStall},
@@ -33,7 +33,7 @@ var stallRules = []analysis.NamedRule[*stalledFailure]{
 
 // A stalledFailure holds what stallRules share.
 type stalledFailure struct {
-	*analysis.FailureAnalysis
+	analysis *analysis.FailureAnalysis
 	// passing is the surveyed test without faults, and limit the expiredLimit.
 	passing *suite.TestRun
 	limit   wire.TimerUse
@@ -45,7 +45,7 @@ type stalledFailure struct {
 // judgeStalls applies stallRules.
 func judgeStalls(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	passing := a.TestIn(a.Surveyed(a.Schedule.WithoutFaults()))
-	f := &stalledFailure{FailureAnalysis: a, passing: passing, limit: expiredLimit(a.Failing, passing), stalls: a.Stalls()}
+	f := &stalledFailure{analysis: a, passing: passing, limit: expiredLimit(a.Failing, passing), stalls: a.Stalls()}
 	for _, s := range f.stalls {
 		f.over = max(f.over, s.At+s.Delay)
 	}
@@ -58,10 +58,14 @@ func testRace(evidence ...string) analysis.ControlVerdict {
 
 // needsLongerLimit needs a test that times out, and passes with a longer limit.
 func (f *stalledFailure) needsLongerLimit() (_ analysis.ControlVerdict, holds bool) {
-	if f.limit.Length == 0 || !f.GetsFurther(withLongerLimit(f.FailureAnalysis, f.limit)) {
+	if f.limit.Length == 0 || !f.analysis.GetsFurther(withLongerLimit(f.analysis, f.limit)) {
 		return analysis.ControlVerdict{}, false
 	}
-	return judgeTightLimit(f.FailureAnalysis, f.limit.Length), true
+	return judgeTightLimit(f.analysis, f.limit.Length), true
+}
+
+func (f *stalledFailure) isDisturbedInParallel() (_ analysis.ControlVerdict, holds bool) {
+	return f.analysis.ControlParallel()
 }
 
 func (f *stalledFailure) hasNoStall() (_ analysis.ControlVerdict, holds bool) {
@@ -70,29 +74,29 @@ func (f *stalledFailure) hasNoStall() (_ analysis.ControlVerdict, holds bool) {
 
 // failsAtOwnWrite needs a rejection of the test's last write that the passing run lacks.
 func (f *stalledFailure) failsAtOwnWrite() (_ analysis.ControlVerdict, holds bool) {
-	w := runquery.RejectedWrite(f.Failing)
+	w := runquery.RejectedWrite(f.analysis.Failing)
 	if w == nil || runquery.RejectedWrite(f.passing) != nil {
 		return analysis.ControlVerdict{}, false
 	}
-	return f.BlameTest(w, f.passing, analysis.RejectsOwnWrite), true
+	return f.analysis.BlameTest(w, f.passing, analysis.RejectsOwnWrite), true
 }
 
 // failsDuringStall needs a test that fails without a timeout while a goroutine is still held, and a sign that the test should wait.
 func (f *stalledFailure) failsDuringStall() (_ analysis.ControlVerdict, holds bool) {
 	switch {
-	case f.limit.Length > 0 || f.Failing.End >= f.over:
+	case f.limit.Length > 0 || f.analysis.Failing.End >= f.over:
 		return analysis.ControlVerdict{}, false
-	case pollsLonger(f.Failing, f.passing):
+	case pollsLonger(f.analysis.Failing, f.passing):
 		return analysis.ControlVerdict{Excuse: missesDeadline}, true
 	case runquery.HoldsForAll(f.stalls, isOfTestsSetUp):
 		return testRace("the set-up does not wait for its goroutine, and the test fails before that goroutine has begun"), true
 	}
-	return testRace("the test goes on while the goroutine is still late, and passes if it waits for that goroutine"), isCuredByWaiting(f.FailureAnalysis, f.stalls)
+	return testRace("the test goes on while the goroutine is still late, and passes if it waits for that goroutine"), isCuredByWaiting(f.analysis, f.stalls)
 }
 
 // missesOwnDeadline needs the run of oversleeps.
 func (f *stalledFailure) missesOwnDeadline() (_ analysis.ControlVerdict, holds bool) {
-	return analysis.ControlVerdict{Excuse: missesDeadline}, oversleeps(f.FailureAnalysis, f.stalls)
+	return analysis.ControlVerdict{Excuse: missesDeadline}, oversleeps(f.analysis, f.stalls)
 }
 
 // needsOverlap needs the run of judgeOverlap.
@@ -100,12 +104,12 @@ func (f *stalledFailure) needsOverlap() (_ analysis.ControlVerdict, holds bool) 
 	if f.limit.Length > 0 {
 		return analysis.ControlVerdict{}, false
 	}
-	return judgeOverlap(f.FailureAnalysis, f.passing)
+	return judgeOverlap(f.analysis, f.passing)
 }
 
 // timeout returns the evidence for a test that times out after the last stall, or nil.
 func (f *stalledFailure) timeout() []string {
-	if f.limit.Length == 0 || f.Failing.End <= f.over {
+	if f.limit.Length == 0 || f.analysis.Failing.End <= f.over {
 		return nil
 	}
 	return []string{fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", f.limit.Length)}
@@ -113,11 +117,11 @@ func (f *stalledFailure) timeout() []string {
 
 // isRepairedByResync needs a test that times out, and passes if every key is enqueued again.
 func (f *stalledFailure) isRepairedByResync() (_ analysis.ControlVerdict, holds bool) {
-	if f.timeout() == nil || len(f.Failing.Operations) == 0 || stallsOnlyTest(f.stalls) {
+	if f.timeout() == nil || len(f.analysis.Failing.Operations) == 0 || stallsOnlyTest(f.stalls) {
 		return analysis.ControlVerdict{}, false
 	}
-	resynced := f.Resynced(f.Schedule, (f.over+f.Failing.End)/2, wire.ResyncControllerRuntime)
-	return analysis.BlameLostWakeUp(f.timeout()[0]), f.GetsFurther(resynced)
+	resynced := f.analysis.Resynced(f.analysis.Schedule, (f.over+f.analysis.Failing.End)/2, wire.ResyncControllerRuntime)
+	return analysis.BlameLostWakeUp(f.timeout()[0]), f.analysis.GetsFurther(resynced)
 }
 
 // isOnlyTestLate needs stalls that hold only the test, outside the code under test.
@@ -134,18 +138,18 @@ func (f *stalledFailure) reordersWorkers() (_ analysis.ControlVerdict, holds boo
 	}
 	evidence := append(f.timeout(), "two goroutines of the code under test only change their order, and the test fails when both have gone on")
 	bug := analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: evidence}
-	return bug, runquery.HoldsForAll(f.stalls, isBetweenWorkers) && f.Failing.End >= f.over
+	return bug, runquery.HoldsForAll(f.stalls, isBetweenWorkers) && f.analysis.Failing.End >= f.over
 }
 
 // mayBeOfTest is false if the code may have to survive any order of calls, and if the test times out as it would after a lost wake-up.
 func (f *stalledFailure) mayBeOfTest() bool {
 	mayLoseWakeUp := f.limit.Length > 0 && !stallsOnlyTest(f.stalls)
-	return !f.Failing.Failure.IsCrash && f.Failing.Failure.Deadlock == nil && !mayLoseWakeUp
+	return !f.analysis.Failing.Failure.IsCrash && f.analysis.Failing.Failure.Deadlock == nil && !mayLoseWakeUp
 }
 
 // isCuredAfterStall needs a test that fails after the stalls, and passes if it waits.
 func (f *stalledFailure) isCuredAfterStall() (_ analysis.ControlVerdict, holds bool) {
-	isCured := f.mayBeOfTest() && f.Failing.End >= f.over && isCuredByWaiting(f.FailureAnalysis, f.stalls)
+	isCured := f.mayBeOfTest() && f.analysis.Failing.End >= f.over && isCuredByWaiting(f.analysis, f.stalls)
 	return testRace("the test passes if it gives the late goroutine the time to catch up"), isCured
 }
 
@@ -154,7 +158,7 @@ func (f *stalledFailure) reliesOnSpeed() (_ analysis.ControlVerdict, holds bool)
 	if !f.mayBeOfTest() {
 		return analysis.ControlVerdict{}, false
 	}
-	evidence := evidenceOfTestRace(f.FailureAnalysis, f.stalls, f.passing)
+	evidence := evidenceOfTestRace(f.analysis, f.stalls, f.passing)
 	return testRace(evidence), evidence != ""
 }
 
