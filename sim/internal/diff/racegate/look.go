@@ -33,13 +33,18 @@ const (
 	present
 )
 
+// sightingWithoutSuite tells a base that lacks the tests from one whose tests cannot run.
+func (e *earlierSuite) sightingWithoutSuite() sighting {
+	if e.unusable != nil {
+		return sighting{unknown, e.unusable.Error()}
+	}
+	return sighting{absent, "the suite does not exist"}
+}
+
 // look replays a race and its similar schedules on an earlier suite. If searches is set, a short search of its test follows.
 func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race, searches bool) (sighting, error) {
-	switch {
-	case e.unusable != nil:
-		return sighting{unknown, e.unusable.Error()}, nil
-	case e.suite == nil:
-		return sighting{absent, "the suite does not exist"}, nil
+	if e.suite == nil {
+		return e.sightingWithoutSuite(), nil
 	}
 	r, err := replay.Run(ctx, e.suite, race, j.options.Runner, j.options.Jobs)
 	if err != nil {

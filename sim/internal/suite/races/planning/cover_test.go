@@ -86,5 +86,5 @@ func TestAnAimInALibraryIsTheSameOnEveryMachine(t *testing.T) {
 	aimBelow := func(root string) Aim {
 		return new(SearchedSuite).AimAt("stall", []wire.StackLine{{File: filepath.Join(root, "queue.go"), Line: 7, Function: "Get"}})
 	}
-	racestest.ExpectEqual(t, "equal aims", aimBelow(t.TempDir()) == aimBelow(t.TempDir()), true)
+	racestest.ExpectEqual(t, "equal aims", aimBelow("/a/mod") == aimBelow("/b/mod"), true)
 }

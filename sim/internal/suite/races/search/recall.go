@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/memory"
@@ -49,6 +50,13 @@ func (rc *recall) plan(keys []planning.TrialKey) {
 			rc.share = append(rc.share, key)
 		}
 	}
+}
+
+// resume replays the known races, and lets the rounds begin with the trials that are due. reference is the run without faults.
+func (rc *recall) resume(t *loop.T, reference *suite.SuiteResult) {
+	rc.memory.NoteVariables(reference.ReadVariables)
+	rc.replayKnownRaces(t, reference)
+	rc.search.rounds.follow(rc.cohorts())
 }
 
 // cohorts returns the trials in the order in which they are due. The replay of a known race stands for the trials that show it.

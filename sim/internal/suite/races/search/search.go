@@ -214,9 +214,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	}
 	checkUnits(t, s)
 	if s.recall != nil {
-		s.recall.memory.NoteVariables(r.ReadVariables)
-		s.recall.replayKnownRaces(t, r)
-		s.rounds.follow(s.recall.cohorts())
+		s.recall.resume(t, r)
 	}
 	if s.options.Probes {
 		spawnProbes(t, s, r)

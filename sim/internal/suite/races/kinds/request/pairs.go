@@ -157,7 +157,8 @@ func (p *predictor) keep(o *suite.Operation, hasChanges bool) {
 	p.all = append(p.all, kept)
 	changesCluster := hasChanges && !o.ByTest()
 	if o.IsEvent() || changesCluster || runquery.IsTestRead(o) {
-		recent := append(p.recent[kind], kept)
+		recent := p.recent[kind]
+		recent = append(recent, kept)
 		p.recent[kind] = recent[max(len(recent)-maxRecent, 0):]
 	}
 }
