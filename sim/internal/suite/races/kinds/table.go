@@ -26,7 +26,7 @@ var All = []KindRow{
 	{stall.StallKind{}, map[SearchPhase]RoundShare{Early: {Weight: 2, First: 1}, Late: {Weight: 4, First: 1}, NoRequests: {Weight: 8}}},
 	{clock.ClockKind{}, map[SearchPhase]RoundShare{Early: {Weight: 1, First: 3}, Late: {Weight: 2, First: 2}, NoRequests: {Weight: 2, First: 3}}},
 	{latestart.LateStartKind{}, map[SearchPhase]RoundShare{Early: {Weight: 1, First: -1}, Late: {Weight: 2, First: 3}, NoRequests: {Weight: 1, First: 6}}},
-	{version.VersionKind{}, map[SearchPhase]RoundShare{Early: {Weight: 1, First: -1}, Late: {Weight: 1, First: -1}, NoRequests: {Weight: 1, First: -1}}},
+	{version.VersionKind{}, map[SearchPhase]RoundShare{Early: {Weight: 1, First: 4}, Late: {Weight: 1, First: -1}, NoRequests: {Weight: 1, First: -1}}},
 	{relist.RelistKind{}, map[SearchPhase]RoundShare{Early: {Weight: 1, First: -2}, Late: {Weight: 1, First: 5}, NoRequests: {Weight: 1, First: 5}}},
 }
 
