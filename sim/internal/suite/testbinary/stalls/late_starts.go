@@ -71,7 +71,7 @@ type lateStarts struct {
 	// test is nil until the planned test begins. The two channels are closed when it begins and ends.
 	test         *testscope.StartedTest
 	began, ended chan struct{}
-	// sparesSetUp reports that a listener has already waited for that test, perhaps in vain.
+	// sparesSetUp reports that a listener has already waited for that test, even if the test has not begun.
 	sparesSetUp bool
 	// applied is nil until a listener is held within that test.
 	applied *wire.AppliedStart
