@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// An AimedTrial is a candidate that the plan may include.
-type AimedTrial struct {
+// An aimedTrial is a candidate that the plan may include.
+type aimedTrial struct {
 	Test string
 	// Cost is that of one run of the test, in any unit that all candidates share.
 	Cost int
@@ -14,11 +14,11 @@ type AimedTrial struct {
 	Aims []Aim
 }
 
-// Cover chooses few and cheap candidates that have all aims between them. It returns a key for each candidate, which is 0 for
+// cover chooses few and cheap candidates that have all aims between them. It returns a key for each candidate, which is 0 for
 // one that the plan leaves out. The key comes from an aim, so it stays the same if an edit moves the trial to another test.
 //
 // The aims with the fewest candidates choose first, so a trial that is needed anyway strikes its other aims.
-func Cover(candidates []AimedTrial) []TrialKey {
+func cover(candidates []aimedTrial) []TrialKey {
 	c := covering{candidates: candidates, holders: map[Aim][]int{}, isCovered: map[Aim]bool{}, load: map[string]int{}}
 	c.open = make([]int, len(candidates))
 	var aims []Aim
@@ -47,9 +47,9 @@ func Cover(candidates []AimedTrial) []TrialKey {
 	return keys
 }
 
-// A covering is the state of Cover.
+// A covering is the state of cover.
 type covering struct {
-	candidates []AimedTrial
+	candidates []aimedTrial
 	// holders lists the indexes of the candidates that have each aim.
 	holders   map[Aim][]int
 	isCovered map[Aim]bool

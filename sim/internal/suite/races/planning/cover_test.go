@@ -22,33 +22,33 @@ func aimsOf(keys ...TrialKey) (aims []Aim) {
 
 func TestWhichCandidatesCoverTheAims(t *testing.T) {
 	for name, c := range map[string]struct {
-		candidates []AimedTrial
+		candidates []aimedTrial
 		want       []TrialKey
 	}{
-		"the cheapest test gets an aim": {[]AimedTrial{{"costly", 9, aimsOf(1)}, {"cheap", 1, aimsOf(1)}}, []TrialKey{0, 1}},
+		"the cheapest test gets an aim": {[]aimedTrial{{"costly", 9, aimsOf(1)}, {"cheap", 1, aimsOf(1)}}, []TrialKey{0, 1}},
 		"a trial that is needed anyway strikes its other aims": {
-			[]AimedTrial{{"cheap", 1, aimsOf(1)}, {"costly", 9, aimsOf(1, 2)}}, []TrialKey{0, 2},
+			[]aimedTrial{{"cheap", 1, aimsOf(1)}, {"costly", 9, aimsOf(1, 2)}}, []TrialKey{0, 2},
 		},
 		"tests of one cost share the aims": {
-			[]AimedTrial{{"a", 1, aimsOf(1)}, {"a", 1, aimsOf(2)}, {"b", 1, aimsOf(1)}, {"b", 1, aimsOf(2)}}, []TrialKey{1, 0, 0, 2},
+			[]aimedTrial{{"a", 1, aimsOf(1)}, {"a", 1, aimsOf(2)}, {"b", 1, aimsOf(1)}, {"b", 1, aimsOf(2)}}, []TrialKey{1, 0, 0, 2},
 		},
-		"a trial without an aim is left out": {[]AimedTrial{{"a", 1, nil}}, []TrialKey{0}},
+		"a trial without an aim is left out": {[]aimedTrial{{"a", 1, nil}}, []TrialKey{0}},
 	} {
-		racestest.ExpectEqual(t, name, Cover(c.candidates), c.want)
+		racestest.ExpectEqual(t, name, cover(c.candidates), c.want)
 	}
 }
 
 func TestEveryAimIsCoveredAndNoKeyRepeats(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
-		candidates := make([]AimedTrial, 30)
+		candidates := make([]aimedTrial, 30)
 		for i := range candidates {
-			candidates[i] = AimedTrial{Test: strconv.Itoa(random.IntN(5)), Cost: 1 + random.IntN(50)}
+			candidates[i] = aimedTrial{Test: strconv.Itoa(random.IntN(5)), Cost: 1 + random.IntN(50)}
 			for range random.IntN(4) {
 				candidates[i].Aims = append(candidates[i].Aims, Aim{key: TrialKey(1 + random.IntN(25))})
 			}
 		}
-		keys := Cover(candidates)
+		keys := cover(candidates)
 		var covered []Aim
 		for i, key := range keys {
 			if !key.IsPlanned() {

@@ -14,7 +14,9 @@ type TrialKey uint64
 // Key implements KeyedTrial.
 func (k TrialKey) Key() TrialKey { return k }
 
-// IsPlanned reports whether the plan has the trial. See Cover.
+func (k *TrialKey) setKey(key TrialKey) { *k = key }
+
+// IsPlanned reports whether the plan has the trial. See Choose.
 func (k TrialKey) IsPlanned() bool { return k != 0 }
 
 // A KeyedTrial is a trial of any kind.

@@ -104,10 +104,10 @@ func TestAPairIsPlannedInTheCheapestTestAndIsSpareInTheOthers(t *testing.T) {
 	costly := slices.Concat(pair, slices.Repeat([]scripted{{9, "a", "get", "Node"}}, maxRepeats), slices.Repeat([]scripted{{9, "a", "list", "Node"}}, maxRepeats))
 	p := plannerOf(runOf("costly", costly...), runOf("cheap", pair...))
 	const stale = "stale cache of Pod"
-	racestest.ExpectEqual(t, "planned in the cheap test", hasPlace(p.tests["cheap"].untried, stale), true)
-	racestest.ExpectEqual(t, "spare in the costly test", hasPlace(p.tests["costly"].spare, stale), true)
-	racestest.ExpectEqual(t, "the costly test keeps its broad trial", hasPlace(p.tests["costly"].untried, "slow controller"), true)
-	racestest.ExpectEqual(t, "a read that changes nothing is planned", hasPlace(p.tests["costly"].untried, "late controller: get Node"), false)
+	racestest.ExpectEqual(t, "planned in the cheap test", hasPlace(p.tests["cheap"].Untried, stale), true)
+	racestest.ExpectEqual(t, "spare in the costly test", hasPlace(p.tests["costly"].Spare, stale), true)
+	racestest.ExpectEqual(t, "the costly test keeps its broad trial", hasPlace(p.tests["costly"].Untried, "slow controller"), true)
+	racestest.ExpectEqual(t, "a read that changes nothing is planned", hasPlace(p.tests["costly"].Untried, "late controller: get Node"), false)
 }
 
 func TestASlowControllerStrikesOnlyTheWritesThatItHolds(t *testing.T) {
@@ -117,10 +117,10 @@ func TestASlowControllerStrikesOnlyTheWritesThatItHolds(t *testing.T) {
 	}
 	alone := runOf("", script...)
 	alone.Waits.ShortestLimit = time.Minute
-	planned := plannerOf(alone).tests[""].untried
+	planned := plannerOf(alone).tests[""].Untried
 	racestest.ExpectEqual(t, "a trial for the fifth write", hasPlace(planned, "late controller: create E"), false)
 	racestest.ExpectEqual(t, "a trial for the write beyond the allowance", hasPlace(planned, "late controller: create F"), true)
-	planned = plannerOf(runOf("", script[0], scripted{1, "b", "create", "B"})).tests[""].untried
+	planned = plannerOf(runOf("", script[0], scripted{1, "b", "create", "B"})).tests[""].Untried
 	racestest.ExpectEqual(t, "a trial for a write beside another controller", hasPlace(planned, "late controller: create A"), true)
 }
 
@@ -183,7 +183,7 @@ func TestTheTrialsNearAChangeGoFirst(t *testing.T) {
 func TestAFailureLeavesTheLaterTrialsOfItsPackInTheRound(t *testing.T) {
 	test := runOf("", scripted{1, "", deliver, "A"}, scripted{250, byTest, "create", "B"}, scripted{251, "", deliver, "B"})
 	p := plannerOf(test)
-	p.tests[""].untried = slices.DeleteFunc(p.tests[""].untried, func(t trial) bool { return !strings.HasPrefix(t.place, "stale cache") })
+	p.tests[""].Untried = slices.DeleteFunc(p.tests[""].Untried, func(t trial) bool { return !strings.HasPrefix(t.place, "stale cache") })
 	r := p.Fill(planning.SearchRound{Number: 1, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string][]planning.TrialKey{}})
 	first, last := test.Operations[0], test.Operations[2]
 	racestest.ExpectEqual(t, "the first event is late", r.Plan.Rules[""](first).Delay > 0, true)

@@ -24,11 +24,7 @@ type RequestPlanner struct {
 // A plannedTest is a surveyed test with the trials that have not been dealt.
 type plannedTest struct {
 	*survey
-	// untried and held are those of the plan. Offer has held back the latter.
-	untried, held []trial
-	// spare holds the trials that have no aim, or whose aims the plan tries in other tests. They fill the rounds in which the
-	// test has no other trial.
-	spare []trial
+	planning.Pool[trial]
 }
 
 func newRequestPlanner(of *planning.SearchedSuite) *RequestPlanner {
@@ -38,11 +34,11 @@ func newRequestPlanner(of *planning.SearchedSuite) *RequestPlanner {
 // Add implements planning.Planner. In a suite with a cluster, even a test without requests may depend on another seed.
 func (p *RequestPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([]planning.TrialKey, bool) {
 	s := surveyOf(test, p.searched)
-	planned := &plannedTest{survey: s, spare: s.trials()}
+	planned := &plannedTest{survey: s, Spare: s.trials()}
 	p.tests[test.Name] = planned
 	p.added = append(p.added, planned)
 	p.sequels.noteLines(test)
-	p.sequels.noteAims(planned.spare)
+	p.sequels.noteAims(planned.Spare)
 	return nil, reference.Operations > 0
 }
 
@@ -50,23 +46,12 @@ func (p *RequestPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) 
 const testOverhead = 20
 
 // ChooseTrials implements planning.AimingPlanner.
-func (p *RequestPlanner) ChooseTrials() (plan []planning.TrialKey) {
-	var candidates []planning.AimedTrial
+func (p *RequestPlanner) ChooseTrials() []planning.TrialKey {
+	var pools []planning.PricedPool[trial]
 	for _, test := range p.added {
-		for _, t := range test.spare {
-			candidates = append(candidates, planning.AimedTrial{Test: test.test, Cost: testOverhead + len(test.operations), Aims: t.aims})
-		}
+		pools = append(pools, planning.PricedPool[trial]{Pool: &test.Pool, Test: test.test, Cost: testOverhead + len(test.operations)})
 	}
-	keys := planning.Cover(candidates)
-	for _, test := range p.added {
-		for i := range test.spare {
-			test.spare[i].TrialKey = keys[i]
-		}
-		keys = keys[len(test.spare):]
-		test.untried, test.spare = planning.Divide(planning.TrialKey.IsPlanned, test.spare)
-		plan = append(plan, planning.KeysOf(test.untried...)...)
-	}
-	return plan
+	return planning.Choose(pools, func(t trial) []planning.Aim { return t.aims })
 }
 
 // Offer implements planning.Planner. Another search has covered the places of the trials that are held back. A shortlist
@@ -74,8 +59,8 @@ func (p *RequestPlanner) ChooseTrials() (plan []planning.TrialKey) {
 func (p *RequestPlanner) Offer(isDue func(planning.TrialKey) bool) {
 	clear(p.uses)
 	for _, test := range p.tests {
-		test.untried, test.held = planning.Divide(isDue, test.untried, test.held)
-		for _, t := range test.held {
+		test.Offer(isDue)
+		for _, t := range test.Held {
 			p.uses[t.place]++
 		}
 	}
@@ -83,7 +68,7 @@ func (p *RequestPlanner) Offer(isDue func(planning.TrialKey) bool) {
 }
 
 func (p *RequestPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
-	return len(p.tests[s.Name].untried) > 0
+	return len(p.tests[s.Name].Untried) > 0
 }
 
 // HasTrials implements planning.Planner.
@@ -92,7 +77,7 @@ func (p *RequestPlanner) HasTrials() bool { return p.searched.AnyTest(p.hasTrial
 // HasBroadTrials implements planning.Planner.
 func (p *RequestPlanner) HasBroadTrials() bool {
 	isBroad := func(t trial) bool { return t.rank == rankBroad }
-	return p.searched.AnyTest(func(s *planning.SearchedTest) bool { return slices.ContainsFunc(p.tests[s.Name].untried, isBroad) })
+	return p.searched.AnyTest(func(s *planning.SearchedTest) bool { return slices.ContainsFunc(p.tests[s.Name].Untried, isBroad) })
 }
 
 // HasRandomFaults implements planning.Planner. Without any request, Fill can still vary the seed.
@@ -104,7 +89,7 @@ func (p *RequestPlanner) HasRandomFaults() bool {
 func (p *RequestPlanner) RoundsLeft() (most int) {
 	for _, test := range p.added {
 		rounds := 0
-		for left := test.untried; len(left) > 0; rounds++ {
+		for left := test.Untried; len(left) > 0; rounds++ {
 			_, left = test.divide(left)
 		}
 		most = max(most, rounds)
@@ -126,9 +111,9 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	for i, s := range all.Tests {
 		switch test := p.tests[s.Name]; {
 		case isChance:
-		case len(test.untried) > 0 && r.Company == nil:
+		case len(test.Untried) > 0 && r.Company == nil:
 			var next pack
-			next, test.untried = p.deal(test.survey, test.untried)
+			next, test.Untried = p.deal(test.survey, test.Untried)
 			dealt := test.dealt(next...)
 			r.Plan.Rules[s.Name] = dealt.rule()
 			r.Packs[s.Name] = dealt
@@ -159,13 +144,13 @@ func (p *RequestPlanner) unplannedRule(test *plannedTest, random *rand.Rand) sui
 	if sequel, ok := p.sequels.take(test.test); ok {
 		return test.dealt(sequel).rule()
 	}
-	if len(test.spare) == 0 {
+	if len(test.Spare) == 0 {
 		return test.randomRule(random)
 	}
 	// No memory has the spare trials, so each search takes them in another order.
-	random.Shuffle(len(test.spare), func(i, k int) { test.spare[i], test.spare[k] = test.spare[k], test.spare[i] })
+	random.Shuffle(len(test.Spare), func(i, k int) { test.Spare[i], test.Spare[k] = test.Spare[k], test.Spare[i] })
 	var next pack
-	next, test.spare = p.deal(test.survey, test.spare)
+	next, test.Spare = p.deal(test.survey, test.Spare)
 	return test.dealt(next...).rule()
 }
 

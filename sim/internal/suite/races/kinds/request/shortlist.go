@@ -126,14 +126,14 @@ func (s *plannedTest) markLostTrials(kept []trial) {
 	for _, t := range kept {
 		keptAims[t.place] = t.aims
 	}
-	for i, t := range s.untried {
-		s.untried[i].blocksList = !slices.ContainsFunc(t.aims, func(aim planning.Aim) bool { return slices.Contains(keptAims[t.place], aim) })
+	for i, t := range s.Untried {
+		s.Untried[i].blocksList = !slices.ContainsFunc(t.aims, func(aim planning.Aim) bool { return slices.Contains(keptAims[t.place], aim) })
 	}
 }
 
 // isListBlocked reports whether any trial needs a test that the next list leaves out.
 func (p *RequestPlanner) isListBlocked() bool {
 	return p.searched.AnyTest(func(s *planning.SearchedTest) bool {
-		return slices.ContainsFunc(p.tests[s.Name].untried, func(t trial) bool { return t.blocksList })
+		return slices.ContainsFunc(p.tests[s.Name].Untried, func(t trial) bool { return t.blocksList })
 	})
 }

@@ -49,8 +49,8 @@ func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([
 	if s == nil {
 		return nil, false
 	}
-	for i, t := range s.spare {
-		s.spare[i].nearness = p.searched.Nearness(t.aim.line, t.aim.rival)
+	for i, t := range s.Spare {
+		s.Spare[i].nearness = p.searched.Nearness(t.aim.line, t.aim.rival)
 	}
 	p.surveys[test.Name] = s
 	return nil, true
@@ -58,29 +58,16 @@ func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([
 
 // ChooseTrials implements planning.AimingPlanner. A round of a suite with a cluster runs all tests, so there no test is cheaper
 // than another.
-func (p *stallPlanner) ChooseTrials() (plan []planning.TrialKey) {
-	tests := p.searched.TestsThat(p.canStall)
-	var candidates []planning.AimedTrial
-	for _, test := range tests {
+func (p *stallPlanner) ChooseTrials() []planning.TrialKey {
+	var pools []planning.PricedPool[stallTrial]
+	for _, test := range p.searched.TestsThat(p.canStall) {
 		cost := planning.PointsPerRound
 		if unit := p.searched.Units[test.Name]; unit != nil {
 			cost += unit.Points
 		}
-		for _, t := range p.surveys[test.Name].spare {
-			candidates = append(candidates, planning.AimedTrial{Test: test.Name, Cost: cost, Aims: t.plannedAims(p.searched)})
-		}
+		pools = append(pools, planning.PricedPool[stallTrial]{Pool: &p.surveys[test.Name].Pool, Test: test.Name, Cost: cost})
 	}
-	keys := planning.Cover(candidates)
-	for _, test := range tests {
-		s := p.surveys[test.Name]
-		for i := range s.spare {
-			s.spare[i].TrialKey = keys[i]
-		}
-		keys = keys[len(s.spare):]
-		s.untried, s.spare = planning.Divide(planning.TrialKey.IsPlanned, s.spare)
-		plan = append(plan, planning.KeysOf(s.untried...)...)
-	}
-	return plan
+	return planning.Choose(pools, func(t stallTrial) []planning.Aim { return t.plannedAims(p.searched) })
 }
 
 // Offer implements planning.Planner. Another search has covered the aims of the trials that are held back.
@@ -88,19 +75,19 @@ func (p *stallPlanner) Offer(isDue func(planning.TrialKey) bool) {
 	clear(p.uses)
 	clear(p.tests)
 	for _, s := range p.surveys {
-		s.untried, s.held = planning.Divide(isDue, s.untried, s.held)
-		p.countUses(s.held)
+		s.Offer(isDue)
+		p.countUses(s.Held)
 	}
 }
 
 func (p *stallPlanner) canStall(s *planning.SearchedTest) bool { return p.surveys[s.Name] != nil }
 
 func (p *stallPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
-	return p.canStall(s) && len(p.surveys[s.Name].untried) > 0
+	return p.canStall(s) && len(p.surveys[s.Name].Untried) > 0
 }
 
 func (p *stallPlanner) hasSpareFor(s *planning.SearchedTest) bool {
-	return p.canStall(s) && len(p.surveys[s.Name].spare) > 0
+	return p.canStall(s) && len(p.surveys[s.Name].Spare) > 0
 }
 
 // HasTrials implements planning.Planner.
@@ -165,13 +152,13 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		}
 		survey := p.surveys[s.Name]
 		var pack []stallTrial
-		pack, survey.untried = p.deal(survey, nil, survey.untried)
+		pack, survey.Untried = p.deal(survey, nil, survey.Untried)
 		if len(pack) > 0 {
 			r.Covers[s.Name] = planning.KeysOf(pack...)
 		}
 		// No memory has the spare trials, so each search takes them in another order.
-		random.Shuffle(len(survey.spare), func(i, k int) { survey.spare[i], survey.spare[k] = survey.spare[k], survey.spare[i] })
-		pack, survey.spare = p.deal(survey, pack, survey.spare)
+		random.Shuffle(len(survey.Spare), func(i, k int) { survey.Spare[i], survey.Spare[k] = survey.Spare[k], survey.Spare[i] })
+		pack, survey.Spare = p.deal(survey, pack, survey.Spare)
 		if len(pack) == 0 {
 			continue
 		}
@@ -275,7 +262,7 @@ func (p *stallPlanner) score(t stallTrial) int {
 
 // roundsLeft returns about how many rounds with trials the untried ones need.
 func (s *stallSurvey) roundsLeft() (rounds int) {
-	for left := s.untried; len(left) > 0; rounds++ {
+	for left := s.Untried; len(left) > 0; rounds++ {
 		_, left = s.fill(nil, left)
 	}
 	return rounds

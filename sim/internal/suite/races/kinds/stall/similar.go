@@ -57,7 +57,7 @@ func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResu
 	if count > 0 || survey == nil {
 		return points
 	}
-	for _, t := range survey.spare {
+	for _, t := range survey.Spare {
 		if !slices.Contains(points, t.SyncPoint) {
 			points = append(points, t.SyncPoint)
 		}

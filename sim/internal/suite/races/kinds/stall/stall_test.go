@@ -127,7 +127,7 @@ func TestAStallOutlastsTheGapOfItsConflict(t *testing.T) {
 		conflict := conflictOf(0, 1, 0)
 		conflict.Gap = gap
 		survey := stallSurveyOf(racestest.SurveyedTest("TestA", racestest.LockPlace("own", true, conflict)), &suite.SuiteResult{})
-		outlasts := slices.ContainsFunc(survey.spare, func(trial stallTrial) bool { return trial.Delay > gap })
+		outlasts := slices.ContainsFunc(survey.Spare, func(trial stallTrial) bool { return trial.Delay > gap })
 		racestest.ExpectEqual(t, "a trial outlasts "+gap.String(), outlasts, want)
 	}
 }
@@ -154,7 +154,7 @@ func TestAllLocksOfOneCallAreOneTrial(t *testing.T) {
 		places = append(places, p)
 	}
 	const conflictAndPlainVisit = 2
-	racestest.ExpectEqual(t, "trials", len(plannerOf(racestest.SurveyedTest("TestA", places...)).surveys["TestA"].untried) <= conflictAndPlainVisit, true)
+	racestest.ExpectEqual(t, "trials", len(plannerOf(racestest.SurveyedTest("TestA", places...)).surveys["TestA"].Untried) <= conflictAndPlainVisit, true)
 }
 
 func TestALockOfAnotherLibraryIsToldAsItsCall(t *testing.T) {

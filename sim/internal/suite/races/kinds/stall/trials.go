@@ -65,10 +65,7 @@ type stallAim struct {
 // A stallSurvey holds what the reference run shows of one test's goroutines.
 type stallSurvey struct {
 	stallLimits
-	// untried and held are the trials of the plan. planning.Planner.Offer has held back the latter.
-	untried, held []stallTrial
-	// spare holds the other trials. They fill the room that the planned ones leave in a round.
-	spare []stallTrial
+	planning.Pool[stallTrial]
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
 }
@@ -93,7 +90,7 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 			s.weight += p.Weight(n + 1)
 		}
 	}
-	s.spare = distinctTrials(candidates)
+	s.Spare = distinctTrials(candidates)
 	return s
 }
 
