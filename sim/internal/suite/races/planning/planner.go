@@ -67,9 +67,9 @@ type SearchRound struct {
 
 // A TrialPack holds the trials that one run gives to one test.
 type TrialPack interface {
-	// Unreached follows that run. If some trials have acted and others have not, it keeps only the latter, and returns their keys
-	// with a rule for the next run. Otherwise it returns no keys.
-	Unreached() ([]TrialKey, suite.Rule)
+	// KeepUnreached follows that run. If some trials have acted and planned ones have not, it keeps only the latter, enters them
+	// in the plan of the next run, and returns their keys. Otherwise it returns nil.
+	KeepUnreached(test *suite.TestRun, next *suite.FaultPlan) []TrialKey
 }
 
 // TrialCount counts the trials in Covers.
@@ -89,13 +89,11 @@ func (r SearchRound) TakeTried(test *suite.TestRun) []TrialKey {
 	if dealt == nil || pack == nil || test.Failure == nil {
 		return dealt
 	}
-	unreached, rule := pack.Unreached()
+	unreached := pack.KeepUnreached(test, r.Plan)
 	if unreached == nil {
 		return dealt
 	}
 	r.Covers[test.Name] = unreached
-	r.Plan.Rules[test.Name] = rule
-	delete(r.Plan.Faults, test.Name)
 	return slices.DeleteFunc(dealt, func(key TrialKey) bool { return slices.Contains(unreached, key) })
 }
 

@@ -100,8 +100,8 @@ func (d *dealtPack) rule() suite.Rule {
 	return d.limits.Restrain(runquery.Either(rules...))
 }
 
-// Unreached implements planning.TrialPack. The rules of trials that share a pack have no state.
-func (d *dealtPack) Unreached() ([]planning.TrialKey, suite.Rule) {
+// KeepUnreached implements planning.TrialPack. The rules of trials that share a pack have no state.
+func (d *dealtPack) KeepUnreached(test *suite.TestRun, next *suite.FaultPlan) []planning.TrialKey {
 	var idle pack
 	for i, t := range d.trials {
 		if !d.hasActed[i] {
@@ -109,8 +109,10 @@ func (d *dealtPack) Unreached() ([]planning.TrialKey, suite.Rule) {
 		}
 	}
 	if len(idle) == 0 || len(idle) == len(d.trials) {
-		return nil, nil
+		return nil
 	}
 	d.trials = idle
-	return planning.KeysOf(idle...), d.rule()
+	next.Rules[test.Name] = d.rule()
+	delete(next.Faults, test.Name)
+	return planning.KeysOf(idle...)
 }

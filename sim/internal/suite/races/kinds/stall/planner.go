@@ -3,7 +3,6 @@ package stall
 import (
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
@@ -131,6 +130,7 @@ const (
 func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	p.dealt++
 	r.Plan.Stalls = map[string]wire.StallPlan{}
+	r.Packs = map[string]planning.TrialPack{}
 	wanted := p.hasTrialsFor
 	if !p.HasTrials() {
 		wanted = p.hasSpareFor
@@ -163,6 +163,7 @@ func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 			continue
 		}
 		r.Plan.Stalls[s.Name] = planOf(pack)
+		r.Packs[s.Name] = &dealtStalls{trials: pack}
 		if slices.ContainsFunc(pack, stallTrial.IsInSetUp) { // a repetition has no set-up
 			r.NeedsOwnProcess = true
 		}
@@ -194,61 +195,6 @@ func (p *stallPlanner) countUses(trials []stallTrial) {
 		p.uses[t.aim.line]++
 		p.tests[t.aim]++
 	}
-}
-
-// fill adds the first trials that fit into one round to a pack, and returns the others too.
-func (s *stallSurvey) fill(pack, trials []stallTrial) (_, left []stallTrial) {
-	for i, t := range trials {
-		switch {
-		case len(pack) == maxPacked:
-			return pack, append(left, trials[i:]...)
-		case s.fits(t, pack):
-			pack = append(pack, t)
-		default:
-			left = append(left, t)
-		}
-	}
-	return pack, left
-}
-
-func planOf(pack []stallTrial) wire.StallPlan {
-	plan := wire.StallPlan{OnlyStalls: true}
-	for _, t := range pack {
-		plan.Stalls = append(plan.Stalls, t.PlannedStall)
-		if t.aim.hasPartner {
-			plan.Stalls = append(plan.Stalls, t.partner)
-		}
-	}
-	return plan
-}
-
-// fits reports whether a round that has some trials can take one more, without using up the test's time.
-func (s *stallSurvey) fits(t stallTrial, pack []stallTrial) bool {
-	if len(pack) == 0 {
-		return true
-	}
-	total := t.Delay
-	for _, other := range pack {
-		if t.interferes(other) {
-			return false
-		}
-		total += other.Delay
-	}
-	return total <= s.total
-}
-
-// interferes reports whether one of two stalls would probably undo the order that the other is meant to cause.
-func (t stallTrial) interferes(other stallTrial) bool {
-	if t.holdsTest != other.holdsTest || t.SyncPoint == other.SyncPoint { // a late test waits for a late controller
-		return true
-	}
-	apart := (t.at - other.at).Abs()
-	holdsRival := t.goroutine == other.rival || t.rival == other.goroutine
-	if holdsRival {
-		return apart < max(t.Delay, other.Delay)
-	}
-	// After the first of two stalls between one wait and the next, the rival has already passed both.
-	return t.goroutine == other.goroutine && apart < time.Microsecond
 }
 
 // score is lowest for the trial that should go first.

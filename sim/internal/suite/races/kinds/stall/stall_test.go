@@ -176,3 +176,18 @@ func TestASavedStallMovesToTheNearestPoints(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailureLeavesTheStallsThatItHasCutOffInTheRound(t *testing.T) {
+	test := racestest.SurveyedTest("TestA",
+		racestest.LockPlace("early", true, conflictOf(0, 1, 0)), racestest.LockPlace("late", true, conflictOf(0, 1, time.Minute)))
+	r := plannerOf(test).Fill(planning.SearchRound{Number: 1, Plan: &suite.FaultPlan{}, Covers: map[string][]planning.TrialKey{}})
+	dealt := r.Plan.Stalls["TestA"].Stalls
+	racestest.ExpectEqual(t, "dealt trials", r.TrialCount(), 2)
+	test.Failure = new(wire.FailedAssertion)
+	test.Stalls = []wire.AppliedStall{{SyncVisit: wire.SyncVisit{N: dealt[0].N}}}
+	test.Stalls[0].Name = dealt[0].Name
+	racestest.ExpectEqual(t, "tried and left trials", []int{len(r.TakeTried(test)), r.TrialCount()}, []int{1, 1})
+	racestest.ExpectEqual(t, "stalls of the next run", r.Plan.Stalls["TestA"].Stalls, dealt[1:2])
+	test.Stalls = nil
+	racestest.ExpectEqual(t, "tried and left trials after a run that reaches none", []int{len(r.TakeTried(test)), r.TrialCount()}, []int{1, 0})
+}
