@@ -167,16 +167,25 @@ func identifyLines(s *suite.BuiltSuite, r *Race, b BlamedCode) (id string, other
 	return digest(inSpec), OtherIDs{}
 }
 
-// TextOf returns a line, and how many equal lines precede it in its file.
+// TextOf returns the name that LineNames gives to a line.
 func TextOf(s *suite.BuiltSuite, f wire.StackLine) string {
-	file, _ := os.ReadFile(s.Module.Absolute(f.File)) // without the file, the number has to do
-	lines := strings.Split(string(file), "\n")
-	if f.Line < 1 || f.Line > len(lines) {
+	names := LineNames(s.Module, f.File)
+	if f.Line < 1 || f.Line > len(names) { // without the file, the number has to do
 		return strconv.Itoa(f.Line)
 	}
-	text := tokensOf(lines[f.Line-1])
-	equal := slices.DeleteFunc(lines[:f.Line-1], func(line string) bool { return tokensOf(line) != text })
-	return text + strconv.Itoa(len(equal))
+	return names[f.Line-1]
+}
+
+// LineNames names each line of a file by its text, and by how many equal lines precede it. Such a name survives an edit elsewhere.
+func LineNames(module suite.Module, file string) (names []string) {
+	source, _ := os.ReadFile(module.Absolute(file)) // a missing file is an empty one
+	counts := map[string]int{}
+	for line := range strings.SplitSeq(string(source), "\n") {
+		text := tokensOf(line)
+		names = append(names, text+strconv.Itoa(counts[text]))
+		counts[text]++
+	}
+	return names
 }
 
 // tokensOf returns a line without its comments and spaces. A user who accepts a race may well add a comment to its line.

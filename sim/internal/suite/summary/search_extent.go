@@ -53,7 +53,7 @@ func (out *SearchText) totals() (total searchTotals) {
 // tried says what the search has run.
 func (out *SearchText) tried() string {
 	total := out.totals()
-	text := "only the run without faults"
+	text := "no schedule with faults"
 	if total.schedules > 0 {
 		text = render.Plural(total.schedules, "schedule") + " of " + render.Plural(total.tests, "test")
 	}

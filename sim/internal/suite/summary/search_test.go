@@ -57,7 +57,7 @@ func TestOutcomeOfASearch(t *testing.T) {
 	}{
 		{races.SuiteReport{Rounds: 2, Stuck: 1}, findings.Judging{}, 3, "1 of 2 schedules got stuck.* done no verdict tried .*; 1 schedule that got stuck next remove the reason"},
 		{races.SuiteReport{Rounds: 2}, findings.Judging{}, 0, "^done nothing was found so far tried 2 schedules of 1 test not tried 78% of the planned faults next .* or select fewer tests$"},
-		{races.SuiteReport{}, findings.Judging{}, 3, "no schedule with faults has finished.* tried only the run without faults"},
+		{races.SuiteReport{}, findings.Judging{}, 3, "no schedule with faults has finished.* tried no schedule with faults"},
 		{races.SuiteReport{Rounds: 2, Stuck: 2}, findings.Judging{}, 3, "every schedule"},
 		{races.SuiteReport{NoVerdict: "it spins"}, findings.Judging{}, 3, "no verdict it spins"},
 		{races.SuiteReport{Rounds: 2, Broken: failed}, findings.Judging{AcceptsAll: true}, 1, "without any fault, and was not searched.* next fix the broken test"},

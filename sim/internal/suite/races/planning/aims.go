@@ -3,12 +3,11 @@ package planning
 import (
 	"fmt"
 	"hash/fnv"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -65,26 +64,14 @@ func (all *SearchedSuite) nameOf(line wire.StackLine) string {
 	}
 	names, isRead := all.lineNames[line.File]
 	if !isRead {
-		source, _ := os.ReadFile(all.Module.Absolute(line.File))
-		names = namesOfLines(line.File, string(source))
+		names = races.LineNames(all.Module, line.File)
 		if all.lineNames == nil {
 			all.lineNames = map[string][]string{}
 		}
 		all.lineNames[line.File] = names
 	}
-	if line.Line < 1 || line.Line > len(names) {
+	if line.Line < 1 || line.Line >= len(names) { // the last name is that of the end of the file
 		return line.String() + line.Function
 	}
-	return names[line.Line-1]
-}
-
-// namesOfLines tells equal lines apart by their count.
-func namesOfLines(file, source string) (names []string) {
-	counts := map[string]int{}
-	for line := range strings.Lines(source) {
-		text := strings.TrimSpace(line)
-		counts[text]++
-		names = append(names, file+" "+text+" "+strconv.Itoa(counts[text]))
-	}
-	return names
+	return line.File + " " + names[line.Line-1]
 }

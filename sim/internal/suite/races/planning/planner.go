@@ -118,7 +118,7 @@ type SearchedSuite struct {
 	// FirstDraw is not 0 in a shard whose rounds have the same numbers as those of the other shards.
 	FirstDraw uint64
 
-	// lineNames caches the namesOfLines of each file.
+	// lineNames caches the races.LineNames of each file.
 	lineNames map[string][]string
 }
 

@@ -65,7 +65,7 @@ func (p *repeater) batchesOfTurn(yield func(batch) bool) {
 		collector.size = p.size
 	}
 	isCheckDue := func() bool {
-		return s.rounds.requests.IsShortlistDue(s.rounds.position()) || p.isCheckDue(s.rounds.dealt) || s.rounds.areSequelsDue()
+		return s.rounds.requests.IsShortlistDue(s.rounds.position()) || p.isCheckDue(s.rounds.dealt) || s.areSequelsDue()
 	}
 	for processes := 0; processes < s.roundsPerTurn && s.hasBudget() && !isCheckDue(); {
 		r := s.rounds.next()

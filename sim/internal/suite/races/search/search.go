@@ -130,7 +130,7 @@ func (s *suiteSearch) explore(t *loop.T) {
 		if s.rounds.requests.IsShortlistDue(s.rounds.position()) {
 			s.rounds.requests.CheckShortlist(t, s.runner)
 		}
-		if s.rounds.areSequelsDue() {
+		if s.areSequelsDue() {
 			s.rounds.releaseSequels()
 		}
 		if s.repeater.isCheckDue(s.rounds.dealt) {

@@ -11,14 +11,18 @@ import (
 // sequelInterval is the number of rounds between two such waits.
 const sequelInterval = 32
 
-// learnsFrom reports whether the planner of requests sees the run of a round. A search with a budget learns nothing, because
-// its shards, which see only their own rounds, must together make the runs of an undivided search.
+// learns is false for a search with a budget, because its shards, which see only their own rounds, must together make the runs
+// of an undivided search.
+func (o Options) learns() bool { return o.Budget == 0 && !o.dividesRounds() }
+
+// learnsFrom reports whether the planner of requests sees the run of a round.
 func (o Options) learnsFrom(r planning.SearchRound) bool {
-	return r.Kind == kinds.Usual && len(r.Covers) > 0 && o.Budget == 0 && !o.dividesRounds()
+	return o.learns() && r.Kind == kinds.Usual && len(r.Covers) > 0
 }
 
-func (all *rounds) areSequelsDue() bool {
-	return all.dealt >= all.sequelsAt+sequelInterval && all.lastWithTrials > all.sequelsAt
+func (s *suiteSearch) areSequelsDue() bool {
+	all := s.rounds
+	return s.options.learns() && all.dealt >= all.sequelsAt+sequelInterval && all.lastWithTrials > all.sequelsAt
 }
 
 func (all *rounds) releaseSequels() {
