@@ -9,9 +9,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
@@ -43,7 +43,7 @@ const showExamples = `  vmreplay show 3f9a12c4
 func showCommand(a *cli.App) *cobra.Command {
 	var s scenariofiles.Selection
 	var brief, points, code, steps bool
-	var objects revisions.ObjectQuery
+	var objects objectlog.ObjectQuery
 	r := newRunner(a)
 	options := func() timeline.Options {
 		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.TableOptions(false).Width}

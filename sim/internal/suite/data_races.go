@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// DataRaceFailure turns a report of package racereport into the failure of a test. The failure has only the lines of the
+// DataRaceFailure turns a report of package datarace into the failure of a test. The failure has only the lines of the
 // module, with relative files, and nothing that differs between runs, such as an address.
 func (m Module) DataRaceFailure(report *wire.DataRace) *wire.FailedAssertion {
 	race := *report

@@ -15,7 +15,7 @@
 //   - execute runs that binary against simulated clusters.
 //   - testbinary runs inside the binary. Its subfolder naming gives operations their points, here and on real envtest.
 //   - startdate chooses the start of its clock.
-//   - racereport reads the reports of Go's race detector, and samples what the binary spends its time on.
+//   - datarace reads the reports of Go's race detector, and samples what the binary spends its time on.
 //
 // Searching:
 //

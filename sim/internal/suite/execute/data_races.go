@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/racereport"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/datarace"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -38,7 +38,7 @@ func detectorVariable(s wire.DetectorSettings) string {
 
 // addDataRaces records the reports in some output of the detector. test may be nil.
 func addDataRaces(r *suite.SuiteResult, output wire.DetectorOutput, test *suite.TestRun, at time.Duration, module suite.Module) {
-	for _, report := range racereport.Parse(output.Text) {
+	for _, report := range datarace.Parse(output.Text) {
 		r.DataRaces = append(r.DataRaces, suite.DetectedRace{Test: test, At: at, Failure: module.DataRaceFailure(report)})
 	}
 	r.DetectorOffset = output.End

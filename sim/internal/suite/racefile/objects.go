@@ -9,12 +9,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // PrintObjects writes objects as they are at a step of the timeline, or at the end of the test.
-func (v *View) PrintObjects(w io.Writer, q revisions.ObjectQuery) error {
+func (v *View) PrintObjects(w io.Writer, q objectlog.ObjectQuery) error {
 	log := v.objectLog()
 	kinds, err := kindsOf(log)
 	if err != nil {
@@ -24,15 +24,15 @@ func (v *View) PrintObjects(w io.Writer, q revisions.ObjectQuery) error {
 }
 
 // objectLog places the writes of the clusters that the rows use among those rows.
-func (v *View) objectLog() *revisions.ObjectLog {
-	log := &revisions.ObjectLog{
+func (v *View) objectLog() *objectlog.ObjectLog {
+	log := &objectlog.ObjectLog{
 		From: v.Rows[0].At,
 		To:   max(v.Rows[len(v.Rows)-1].At, endOf(v.Test, v.Run)),
 		Gap:  "an object that the API server creates for itself is known only once it is written",
 	}
 	rowOf := map[writeID]int{}
 	for i, r := range v.Rows {
-		log.Steps = append(log.Steps, revisions.LoggedStep{Point: r.Name(), At: r.At})
+		log.Steps = append(log.Steps, objectlog.LoggedStep{Point: r.Name(), At: r.At})
 		for _, c := range r.Changes {
 			rowOf[idOf(c)] = i
 		}
@@ -54,8 +54,8 @@ func (v *View) objectLog() *revisions.ObjectLog {
 			}
 		}
 	}
-	slices.SortStableFunc(log.Writes, func(a, b revisions.WrittenRevision) int { return cmp.Compare(a.Position, b.Position) })
-	log.Writes = revisions.Normalized(log.Writes)
+	slices.SortStableFunc(log.Writes, func(a, b objectlog.WrittenRevision) int { return cmp.Compare(a.Position, b.Position) })
+	log.Writes = objectlog.Normalized(log.Writes)
 	return log
 }
 
@@ -71,14 +71,14 @@ func (v *View) clusters() (all []*engine.Trace) {
 
 // placeWrites returns the writes of one cluster. A write without a row follows the rows of earlier times, and the row of the
 // write before it.
-func (v *View) placeWrites(t *engine.Trace, rowOf map[writeID]int) (all []revisions.WrittenRevision) {
+func (v *View) placeWrites(t *engine.Trace, rowOf map[writeID]int) (all []objectlog.WrittenRevision) {
 	for _, c := range t.Given {
-		all = append(all, revisions.WrittenRevision{Change: c})
+		all = append(all, objectlog.WrittenRevision{Change: c})
 	}
 	passed := 0
 	for i := range t.Steps {
 		step := &t.Steps[i]
-		for _, w := range revisions.WritesOf(step) {
+		for _, w := range objectlog.WritesOf(step) {
 			if queue, _, _ := strings.Cut(step.Worker, " "); queue != "" && w.Actor == wire.ActorController {
 				w.Actor += " " + queue
 			}

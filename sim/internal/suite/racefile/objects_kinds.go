@@ -7,13 +7,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 )
 
 // kindsOf returns the built-in kinds, and those of the CRDs that a suite has installed.
-func kindsOf(log *revisions.ObjectLog) ([]expr.Kind, error) {
+func kindsOf(log *objectlog.ObjectLog) ([]expr.Kind, error) {
 	s, err := simulator.New()
 	if err != nil {
 		return nil, err

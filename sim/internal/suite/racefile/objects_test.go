@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/statetest"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -50,7 +50,7 @@ func viewOf(test *suite.TestRun) *View {
 func expectObjects(t *testing.T, v *View, selector, at, want string) {
 	t.Helper()
 	var b strings.Builder
-	if err := v.PrintObjects(&b, revisions.ObjectQuery{Selectors: []string{selector}, At: at}); err != nil {
+	if err := v.PrintObjects(&b, objectlog.ObjectQuery{Selectors: []string{selector}, At: at}); err != nil {
 		b.WriteString("error: " + err.Error())
 	}
 	if !regexp.MustCompile("(?s)" + want).MatchString(b.String()) {

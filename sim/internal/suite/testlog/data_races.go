@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/racereport"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/datarace"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -19,7 +19,7 @@ const maxDataRaces = 20
 
 // dataRaces reads the reports of the race detector. A report names no test, and precedes the verdict of its test.
 type dataRaces struct {
-	parser racereport.LineParser
+	parser datarace.LineParser
 	// unassigned holds the reports that no failure has yet. origin is the position of the first.
 	unassigned []*wire.DataRace
 	origin     bugreport.ReportPosition

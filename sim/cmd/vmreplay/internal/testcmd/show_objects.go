@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
@@ -16,7 +16,7 @@ import (
 )
 
 // ObjectFlags adds --object and --at to show, which has its flags for the timeline already.
-func ObjectFlags(c *cobra.Command, q *revisions.ObjectQuery) {
+func ObjectFlags(c *cobra.Command, q *objectlog.ObjectQuery) {
 	c.Flags().StringArrayVar(&q.Selectors, "object", nil, "print the `OBJECTS` 'KIND' or 'KIND NAMESPACE/NAME' as YAML; * matches any text (repeatable)")
 	c.Flags().StringVar(&q.At, "at", "", "the `INSTANT` for --object: a time such as 5s, a step's number or decision point, or the name of a timeline event (default: the end)")
 	for _, ofTimeline := range []string{"brief", "code", "points", "steps"} {
@@ -31,7 +31,7 @@ func ObjectFlags(c *cobra.Command, q *revisions.ObjectQuery) {
 }
 
 // ShowRaceObjects replays the finding of a suite, and prints objects.
-func ShowRaceObjects(a *cli.App, f NamedRace, q revisions.ObjectQuery) error {
+func ShowRaceObjects(a *cli.App, f NamedRace, q objectlog.ObjectQuery) error {
 	return withRace(a, f, findings.Judging{}, func(_ context.Context, r *replayedRace) error {
 		for _, remark := range r.replay.Remarks() {
 			fmt.Fprintln(a.Err, report.Printable(remark))
@@ -41,7 +41,7 @@ func ShowRaceObjects(a *cli.App, f NamedRace, q revisions.ObjectQuery) error {
 }
 
 // ShowTestObjects repeats a plain run, and prints the objects of one test.
-func ShowTestObjects(a *cli.App, test *plainrun.ChosenTest, build launch.Options, q revisions.ObjectQuery) error {
+func ShowTestObjects(a *cli.App, test *plainrun.ChosenTest, build launch.Options, q objectlog.ObjectQuery) error {
 	ctx, stop := a.UntilSignal()
 	defer stop()
 	release, err := launch.OpenTest(ctx, test, build)

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
@@ -14,7 +14,7 @@ import (
 )
 
 // ShowObjects runs one case, and writes objects to w as YAML.
-func (r *PlanRunner) ShowObjects(w io.Writer, c *scenariofiles.PlannedRun, q revisions.ObjectQuery) error {
+func (r *PlanRunner) ShowObjects(w io.Writer, c *scenariofiles.PlannedRun, q objectlog.ObjectQuery) error {
 	options := c.Options(r.Seed)
 	options.Exchanges = true // for the source lines of the writes
 	replayed := r.evaluate(context.Background(), c, options)
@@ -32,13 +32,13 @@ func (r *PlanRunner) ShowObjects(w io.Writer, c *scenariofiles.PlannedRun, q rev
 			trace.Given = append(simulator.BootstrapObjects(s.Resources(), k.Name), trace.Given...)
 		}
 	}
-	log := revisions.OfTrace(&trace)
+	log := objectlog.OfTrace(&trace)
 	log.Events = namedEvents(result)
 	return log.Print(w, q, s.Catalog().Kinds)
 }
 
 // namedEvents returns the named events of a scenario's timeline, each with the step of its first occurrence.
-func namedEvents(r *run.Result) (all []revisions.LoggedEvent) {
+func namedEvents(r *run.Result) (all []objectlog.LoggedEvent) {
 	steps := map[int]int{}
 	for _, e := range r.Events {
 		if steps[e.Index] == 0 && e.Step < len(r.Trace.Steps) {
@@ -47,7 +47,7 @@ func namedEvents(r *run.Result) (all []revisions.LoggedEvent) {
 	}
 	for i, e := range r.Scenario.Timeline {
 		if e.Name != "" {
-			all = append(all, revisions.LoggedEvent{Name: e.Name, Step: steps[i]})
+			all = append(all, objectlog.LoggedEvent{Name: e.Name, Step: steps[i]})
 		}
 	}
 	return all

@@ -8,12 +8,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/objectlog"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/files"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
@@ -49,7 +49,7 @@ func (o *Reports) Run(r *run.Result, schedule ...engine.Fault) page.Run {
 	}
 	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
 		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r, len(schedule) > 0)
-		out.Evidence = revisions.OfTrace(r.Trace).AddTo(out.Evidence)
+		out.Evidence = objectlog.OfTrace(r.Trace).AddTo(out.Evidence)
 	}
 	return out
 }

@@ -1,4 +1,4 @@
-// Package racereport reads the text that Go's race detector prints. The detector has no other form of output.
+// Package datarace reads the text that Go's race detector prints. The detector has no other form of output.
 //
 // # What the detector sees
 //
@@ -21,4 +21,4 @@
 //
 // JSON is not cached with -race. In a search, the detector writes to a file, which testbinary/data_races.go copies to the
 // journal, and package testing sees no report.
-package racereport
+package datarace

@@ -1,8 +1,8 @@
-// Package revisions says which objects a run has at a step, what each write has changed, and who has made it. Scenarios and
+// Package objectlog says which objects a run has at a step, what each write has changed, and who has made it. Scenarios and
 // suites both describe their runs as an ObjectLog, so vmreplay show --object and the HTML page treat them alike.
 //
 // Nothing that the package prints or gives to the page has the data of a Secret.
-package revisions
+package objectlog
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package racereport
+package datarace
 
 import (
 	"path"
