@@ -19,7 +19,7 @@
 //   - consequence finds out how long a failure lasts, and ranks it by what it does to the operator's users.
 //   - render writes findings, notices and questions for a terminal, and findings also as Markdown and as SARIF.
 //   - overview holds what the HTML page shows of a search, and the limit of GitHub's annotations.
-//   - revisions says which objects a run has at a step and who wrote them, for vmreplay show and for the page.
+//   - objectlog says which objects a run has at a step and who wrote them, for vmreplay show and for the page.
 //   - export writes a finding as a test that needs no vmreplay.
 //   - report formats the results of runs: as tables, timelines, JUnit and the HTML page.
 package finding
