@@ -1,4 +1,4 @@
-// Package checklint finds the checks of a scenario that cannot fail.
+// Package checklint finds the checks of a scenario that cannot fail, and the inputs that its fakes ignore.
 //
 // Expressions are evaluated on untyped JSON, where a missing field is a normal state. So the check
 //
