@@ -103,9 +103,12 @@ func (s *BuiltSuite) Filters() (flags []string) {
 // Case returns the run of a plan. Its output is discarded.
 func (s *BuiltSuite) Case(seed uint64, p *FaultPlan) Invocation {
 	args := s.SearchArgs()
-	if p.Tests != nil {
+	switch {
+	case slices.ContainsFunc(p.Tests, mayBeSpec):
 		args = s.ReplayArgs()
-	} else if seed != s.Seed { // the seed is meant to shuffle the specs too
+	case p.Tests != nil: // only Ginkgo's own filters select the specs of Ginkgo v1, whose suite is one Go test
+		args = args.Without("test.run", "test.skip")
+	case seed != s.Seed: // the seed is meant to shuffle the specs too
 		args = args.Without("ginkgo.seed")
 	}
 	c := Invocation{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
@@ -113,6 +116,11 @@ func (s *BuiltSuite) Case(seed uint64, p *FaultPlan) Invocation {
 	p.Timeout = s.timeout()
 	p.Parallel = s.ParallelLimit()
 	return c
+}
+
+// mayBeSpec is false for the name of a Go test or subtest, which has no space.
+func mayBeSpec(name string) bool {
+	return !strings.HasPrefix(name, "Test") || strings.Contains(name, " ")
 }
 
 // A CaseRunner makes one run.

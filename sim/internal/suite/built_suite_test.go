@@ -32,4 +32,5 @@ func TestArgumentsOfRuns(t *testing.T) {
 	expect("a round", args(1), "-ginkgo.focus web -ginkgo.seed=5 -own=1")
 	expect("a round in another order", args(2), "-ginkgo.focus web -own=1")
 	expect("a schedule", args(1, "spec"), "-ginkgo.seed=5 -own=1")
+	expect("a schedule of Ginkgo v1", args(1, "TestAPIs"), "-ginkgo.focus web -ginkgo.seed=5 -own=1")
 }

@@ -8,7 +8,13 @@ import (
 
 // filterSpecs selects specs through Ginkgo's public flags, in a binary that lacks orderHook. The host removes the user's own
 // filters from a run that lists its tests, so all other specs would run too.
+//
+// A suite of Ginkgo v1 counts as one Go test. Its lists name only that test, which no spec would match.
 func filterSpecs(tests, skipped []string) {
+	hasGinkgoV2 := flag.Lookup("ginkgo.focus-file") != nil
+	if !hasGinkgoV2 {
+		return
+	}
 	addSpecPatterns("ginkgo.focus", tests)
 	addSpecPatterns("ginkgo.skip", skipped)
 }

@@ -148,7 +148,7 @@ func (r *RunRecorder) end(test *testScope, state wire.TestState, now time.Durati
 			outer.Data.partFailed = true
 		}
 		if s.Failure == nil && !s.partFailed && !s.HasSpecs {
-			s.Failure = &wire.FailedAssertion{Message: "the test has failed without a failed assertion, as when it exceeds its own timeout"}
+			s.Failure = &wire.FailedAssertion{Message: "the test has failed without a failed assertion, as when it exceeds its own timeout, or when a spec of Ginkgo v1 fails"}
 		}
 	}
 	if s.Failure == nil && !r.KeepsPassed {
