@@ -34,6 +34,8 @@ type RaceDetails struct {
 	Rule string `json:"rule,omitempty"`
 	// IsAdvice reports that a probe has found it and that it is not saved, so it fails no command.
 	IsAdvice bool `json:"advice,omitempty"`
+	// NeedsError reports that a fault of the trigger is more than a delay, such as a refused request.
+	NeedsError bool `json:"needsError,omitempty"`
 	// BadLuck measures how unlikely the faults are, in seconds of delay.
 	BadLuck float64 `json:"badLuck"`
 	// YAML is the content of the finding's file, with which another machine can replay it.

@@ -89,7 +89,22 @@ func (r *foldedRace) mayStandFor(other *foldedRace) bool {
 // haveOneFix compares culprits only within a suite, because a culprit may name an object, and each suite has its own cluster.
 func haveOneFix(a, b *foldedRace) bool {
 	shareCulprit := a.report == b.report && intersect(a.Race.Culprits, b.Race.Culprits)
-	return shareCulprit || intersect(a.code, b.code)
+	shareLine := intersect(a.code, b.code) && lineIsEvidence(a, b)
+	return shareCulprit || shareLine
+}
+
+// lineIsEvidence reports whether a common line shows that two races have one fix. The line of an undecided race is only where its
+// fault has hit, and a helper that makes many requests is hit by unrelated ones. So such a race needs the same sort of fault as
+// well, and beside another undecided race the same failed assertion.
+func lineIsEvidence(a, b *foldedRace) bool {
+	haveSameFault := a.Race.NeedsError == b.Race.NeedsError
+	switch {
+	case a.isUndecided() && b.isUndecided():
+		return haveSameFault && a.Race.FailsAt == b.Race.FailsAt
+	case a.isUndecided() || b.isUndecided():
+		return haveSameFault
+	}
+	return true
 }
 
 func intersect(a, b []string) bool {

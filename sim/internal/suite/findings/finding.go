@@ -62,6 +62,7 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 	f.Race = &finding.RaceDetails{
 		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
 	}
+	f.Race.NeedsError = r.Schedule.HasErrors()
 	f.Race.Alias = r.OtherIDs.Alias
 	if former := r.OtherIDs.Former; former != "" {
 		f.FormerIDs = append(f.FormerIDs, former)

@@ -1,11 +1,13 @@
 package findings
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -34,6 +36,14 @@ func printedIDs(out *SearchOutcome) string {
 
 func TestFindingsWithOneLineToChangeArePrintedAsOne(t *testing.T) {
 	const bug, test, undecided = races.ControllerBug, races.TestRace, races.Undecided
+	failingAt := func(line int, r *races.Race) *races.Race {
+		r.Failure.Place = inTests("TestA", line)
+		return r
+	}
+	refused := func(r *races.Race) *races.Race {
+		r.Schedule = r.Schedule.WithFaults(0, fault.Schedule{{Point: "controller: update Till #1", Effect: fault.Status(http.StatusInternalServerError)}})
+		return r
+	}
 	for name, c := range map[string]struct {
 		found []*races.Race
 		want  string
@@ -54,6 +64,14 @@ func TestFindingsWithOneLineToChangeArePrintedAsOne(t *testing.T) {
 			[]*races.Race{newRace("a", undecided, inTests("TestA", 30)), newRace("b", test, inTests("TestA", 30))}, "b"},
 		"an undecided race does not join two classes": {
 			[]*races.Race{newRace("a", undecided, ignoresError), newRace("b", test, ignoresError), newRace("c", bug, ignoresError)}, "b c"},
+		"undecided races at one line and assertion": {
+			[]*races.Race{failingAt(30, newRace("a", undecided, ignoresError)), failingAt(30, newRace("b", undecided, ignoresError))}, "a"},
+		"undecided races at one line and two assertions": {
+			[]*races.Race{failingAt(30, newRace("a", undecided, ignoresError)), failingAt(40, newRace("b", undecided, ignoresError))}, "a b"},
+		"an undecided delay and an undecided error at one line": {
+			[]*races.Race{newRace("a", undecided, ignoresError), refused(newRace("b", undecided, ignoresError))}, "a b"},
+		"an undecided delay and a dropped error at one line": {
+			[]*races.Race{newRace("a", undecided, ignoresError), refused(newRace("b", bug, ignoresError))}, "a b"},
 		"two probes at one line": {
 			[]*races.Race{newProbeFinding("a", ignoresError), newProbeFinding("b", ignoresError)}, "a b"},
 		"no blamed line": {
