@@ -26,6 +26,28 @@ func MissedEvent(run []*suite.Operation, read *suite.Operation) *suite.Operation
 	})
 }
 
+// ReadWithoutOwnWrite returns a read from a cache that lacks a write of the same controller, and the late event of that write. The
+// read counts only if its worker changes something before that event comes. Both results are nil if there is none.
+func ReadWithoutOwnWrite(run []*suite.Operation) (read, late *suite.Operation) {
+	for i, o := range slices.Backward(run) {
+		if o.Point.Verb != suite.VerbRead || !o.Reconciles {
+			continue
+		}
+		event := MissedEvent(run, o)
+		if event == nil || !event.IsEvent() || !MayBeSameObject(event.Object, o.Object) {
+			continue
+		}
+		write := WriterOf(run, event)
+		isConsequence := func(w *suite.Operation) bool {
+			return w.Worker == o.Worker && ChangesState(w) && w.Raised < event.Raised+event.Fault.Lasts()
+		}
+		if write != nil && write.Reconciles && write.Queue == o.Queue && slices.ContainsFunc(run[i:], isConsequence) {
+			return o, event
+		}
+	}
+	return nil, nil
+}
+
 // Misses reports whether a read or write of a controller lacks the effect of another write to its object.
 func Misses(run []*suite.Operation, access, write *suite.Operation) bool {
 	if write.At > access.At {

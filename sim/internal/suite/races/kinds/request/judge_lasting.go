@@ -31,6 +31,7 @@ var writeRules = []analysis.NamedRule[*lastingFailure]{
 	{Name: "only the test is late", Judge: (*lastingFailure).isOnlyWriteLate},
 	{Name: "wrong state", Judge: (*lastingFailure).hasSameWrites},
 	{Name: "test acts on an unfinished state", Judge: (*lastingFailure).isMisledByRead},
+	{Name: "cache lacks an own write", Judge: (*lastingFailure).missesOwnWrite},
 	{Name: "test writes too early", Judge: (*lastingFailure).isCuredInStep},
 	{Name: "same end state", Judge: (*lastingFailure).endsAsUsual},
 	{Name: "wrong state", Judge: (*lastingFailure).failsInStep},
