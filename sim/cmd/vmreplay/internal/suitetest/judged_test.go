@@ -42,8 +42,10 @@ var judgedCases = map[string][]judgedCase{
 	"blame": {
 		{"deadline", testRace, "", ""},
 		{"handler", bug, "lost wake-up", ""},
+		{"interval", testRace, "controller waits for its own timer", "is still reconciling"},
 		{"mock", undecided, "", `unexpected call of Charge\("order"\)`},
 		{"no deadline", testRace, "", ""},
+		{"own write", bug, "cache lacks an own write", "lacks its own write of Secret"},
 		{"pod", undecided, "controller waits for a pod", "the test passes in a cluster that starts pods"},
 		{"poll", undecided, "pending key", "is due to requeue"},
 		{"queue", bug, "lost wake-up", "the test passes if every key is enqueued again"},

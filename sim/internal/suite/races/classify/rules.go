@@ -76,6 +76,7 @@ func rules() []rule {
 		{"controller waits through errors", Reviewed, inDefence(ofLastingState(doubtRetries))},
 		{"controller waits for a pod", Reviewed, inDefence(ofLastingState(doubtWithoutPods))},
 
+		{"controller waits for its own timer", Reviewed, plain(judgeOwnTimer)},
 		{"deletion before the start", Suspected, plain(judgeLostDeletion)},
 		{"control runs", Suspected, plain(func(a *analysis.FailureAnalysis) (analysis.ControlVerdict, bool) { return verdictOfKind(a), true })},
 	}
