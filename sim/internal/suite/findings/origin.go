@@ -37,7 +37,9 @@ func (o RaceOrigin) IsOld() bool { return o.Kind == Inherited || o.Kind == Expos
 func (l *SuiteCollector) SetOrigins(origins map[string]RaceOrigin) { l.origins = origins }
 
 // Accepts reports whether a race is known without a base, because the baseline or its saved file accepts it.
-func (l *SuiteCollector) Accepts(r *races.Race) bool { return slices.Contains(l.acceptedIDs(), r.ID) }
+func (l *SuiteCollector) Accepts(r *races.Race) bool {
+	return slices.ContainsFunc(l.acceptedIDs(), func(id string) bool { return id == r.ID || slices.Contains(r.OtherIDs.Superseded, id) })
+}
 
 // NoteChange enters a sentence on what a change means for the search.
 func (l *SuiteCollector) NoteChange(text string) { l.note(NoteBase, verdict.Passed, "%s", text) }

@@ -108,6 +108,8 @@ type Race struct {
 	Cause wire.StackLine
 	// Culprits name what a fix would change, if that is known. Races of one search that share a culprit have one fix.
 	Culprits []string
+	// Stalled holds the runquery.StalledActivities of a race that only stalls goroutines. It is empty for one that was read from a file.
+	Stalled []string
 	// Also names the other tests that have failed for the same cause.
 	Also []string
 	// AlsoAt holds the other lines that have failed for the same cause, if the race has Culprits.

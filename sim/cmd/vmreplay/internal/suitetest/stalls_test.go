@@ -20,7 +20,8 @@ func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 		`^2\. "TestGapBeforeWatch" fails .*\n +Trigger +a goroutine stalls for 1ms before it takes a lock at testdata/stalls/store.go:35`,
 		`^3\. "TestSleepsAndHopes" fails +race of the test .*\n +Trigger +a goroutine stalls for [5-7]\dms before it takes a lock`,
 		`40 schedules of 5 tests`, `3 new findings`)
-	expectReleasedIDs(t, "stalls", text)
+	report, _ := vmreplayTest(t, dir, "--budget=40", "--format=json", pkg).expect(exitFailed)
+	expectReleasedIDs(t, "stalls", report) // two of them are former IDs
 	expectJudgedTests(t, "stalls", text)
 	if strings.Contains(text, "TestSound") {
 		t.Errorf("a stall has made a sound test fail:\n%s", text)

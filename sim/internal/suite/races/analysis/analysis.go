@@ -228,12 +228,7 @@ func (a *FailureAnalysis) HasOtherFailure(r *suite.SuiteResult) bool {
 }
 
 // Stalls returns those of all tests in the smallest failing run.
-func (a *FailureAnalysis) Stalls() (all []wire.AppliedStall) {
-	for _, t := range a.Result.Tests {
-		all = append(all, t.Stalls...)
-	}
-	return all
-}
+func (a *FailureAnalysis) Stalls() []wire.AppliedStall { return runquery.StallsIn(a.Result) }
 
 // Surveyed runs a schedule, and has each test report how its goroutines have synchronized. A survey does not change a run, so
 // the result also serves Run.

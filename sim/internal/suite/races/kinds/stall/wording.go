@@ -2,6 +2,7 @@ package stall
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -27,7 +28,8 @@ func describeStall(s wire.AppliedStall) string {
 }
 
 // explainStalls completes the race of a schedule with stalls. Many stalls lead to one wrong order, so the failed assertion
-// identifies the race.
+// identifies a race of the test. One assertion may also meet several mistakes of the code under test, so the ID of any other
+// race adds the activities that are held.
 func explainStalls(a *analysis.FailureAnalysis, r *races.Race) {
 	f := a.Failing.Failure
 	blamed := races.BlamedCode{Lines: []wire.StackLine{f.Place}}
@@ -35,6 +37,11 @@ func explainStalls(a *analysis.FailureAnalysis, r *races.Race) {
 	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)
 
 	stalls := a.Stalls()
+	r.Stalled = runquery.StalledActivities(a.Suite().Module, stalls)
+	if r.Class != races.TestRace && len(r.Stalled) > 0 {
+		blamed.Detail = strings.Join(r.Stalled, "\n")
+		r.Supersede(races.Identify(a.Suite(), r, blamed))
+	}
 	stall := stalls[len(stalls)-1]
 	var test string
 	for _, t := range a.Result.Tests {
