@@ -190,6 +190,7 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suit
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
 	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Changed: changed, Found: announce}
+	settings.KeepsFailures = o.Base != ""
 	if l.For > 0 {
 		settings.Deadline = began.Add(l.For)
 	}

@@ -64,6 +64,8 @@ type SuiteReport struct {
 	Unsettled, Unrepeatable []Failed
 	// Excused holds failures that are no findings. Each has a reason.
 	Excused []Failed
+	// Failures holds all failures of the rounds, if the search was asked to keep them.
+	Failures []RoundFailure
 	// Rounds counts the runs of all selected tests under faults. Stuck counts those among them that had no verdict.
 	Rounds, Stuck int
 	// Abandoned counts the other runs that had no verdict, such as those of probes and of analyses.
@@ -119,6 +121,8 @@ type Failed struct {
 	IsSequel bool
 	// FollowsLack reports that the simulation has refused a broken test something, so that the test has no verdict.
 	FollowsLack bool
+	// BrokenBase, if set, names the base of a change, on which a broken test fails too.
+	BrokenBase string
 	// IsolationDoubt is that of suite.SuiteResult, for a broken test. Such a test has no verdict unless a race explains its failure.
 	IsolationDoubt string
 }

@@ -155,7 +155,7 @@ func (f follower) candidates(name string) (all []*candidate) {
 		if isOtherKind || !f.isUnknown(test.Name) || f.whole.Test(test.Name) != test {
 			continue
 		}
-		c := &candidate{test: test, likeness: likeness(name, test.Name)}
+		c := &candidate{test: test, likeness: Likeness(name, test.Name)}
 		c.isOnlyNew = f.race.OtherSpecs != "" && slices.Equal(newSpecs, []string{test.Name})
 		if isLast {
 			c.comparePlace(&f.race, f.runner.Suite.Module)
@@ -209,20 +209,26 @@ func (f follower) withParents(name string, test *suite.TestRun) follower {
 
 func (f follower) withName(from string, to *suite.TestRun, evidence ...string) follower {
 	f.renamed = append(slices.Clip(f.renamed), RenamedTest{From: from, To: to.Name, Evidence: evidence})
-	if f.race.Test.Name == from {
-		f.race.Test = to.Test
-	}
-	f.race.Schedule.Entries = slices.Clone(f.race.Schedule.Entries)
-	for i, e := range f.race.Schedule.Entries {
-		if e.Name == from {
-			f.race.Schedule.Entries[i].Name = to.Name
-		}
-	}
-	f.race.Sides = slices.Clone(f.race.Sides)
-	for i, side := range f.race.Sides {
-		if side.Test == from {
-			f.race.Sides[i].Test = to.Name
-		}
-	}
+	f.race = WithName(f.race, from, to.Test)
 	return f
+}
+
+// WithName returns a race in which a test has replaced the one with some name.
+func WithName(race races.Race, from string, to wire.Test) races.Race {
+	if race.Test.Name == from {
+		race.Test = to
+	}
+	race.Schedule.Entries = slices.Clone(race.Schedule.Entries)
+	for i, e := range race.Schedule.Entries {
+		if e.Name == from {
+			race.Schedule.Entries[i].Name = to.Name
+		}
+	}
+	race.Sides = slices.Clone(race.Sides)
+	for i, side := range race.Sides {
+		if side.Test == from {
+			race.Sides[i].Test = to.Name
+		}
+	}
+	return race
 }

@@ -138,8 +138,8 @@ func likelierFirst(a, b *candidate) int {
 	return cmp.Or(len(b.evidence())-len(a.evidence()), cmp.Compare(b.likeness, a.likeness))
 }
 
-// likeness returns the share of words that two names have in common, from 0 to 1.
-func likeness(a, b string) float64 {
+// Likeness returns the share of words that two names have in common, from 0 to 1.
+func Likeness(a, b string) float64 {
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	ours := strings.FieldsFunc(a, isSeparator)
 	theirs := strings.FieldsFunc(b, isSeparator)

@@ -102,6 +102,9 @@ func (b *backlog) noteTrigger(found *suspect, places []string) {
 // file adds a suspect, and starts an analyst if one is free.
 func (s *suiteSearch) file(t *loop.T, found *suspect) {
 	s.waiting = append(s.waiting, found)
+	if s.options.KeepsFailures {
+		s.Failures = append(s.Failures, found.asRoundFailure(s.Suite.Module))
+	}
 	if s.analysts >= maxAnalysts && !s.meetsGoal(found) {
 		return
 	}
@@ -124,12 +127,15 @@ func (s *suiteSearch) file(t *loop.T, found *suspect) {
 }
 
 // deservesAnalysis reports whether a suspect may show something new. A stall that fails an explained line does not: it is
-// most likely another way to the same order.
+// most likely another way to the same order, unless it holds other code than the stall of a race that no wait of the test cures.
 func (s *suiteSearch) deservesAnalysis(found *suspect) bool {
 	if found.isKnown {
 		return true
 	}
-	isExplained := s.explained[races.SiteOf(found.Test.Test, found.Test.Failure)] != nil
+	known := s.explained[races.SiteOf(found.Test.Test, found.Test.Failure)]
+	stalled := runquery.StalledActivities(s.Suite.Module, found.Test.Stalls)
+	mayBeOtherMistake := known != nil && known.Class != races.TestRace && races.StallOtherCode(known.Stalled, stalled)
+	isExplained := known != nil && !mayBeOtherMistake
 	isNewDeadlock := found.Test.Failure.Deadlock != nil && s.analysed[found.symptom] == 0
 	isOtherOrder := found.IsNarrowed && !found.Schedule.HasErrors()
 	mayBeAnotherWay := found.Schedule.HasStalls() || isOtherOrder

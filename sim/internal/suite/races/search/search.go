@@ -38,6 +38,8 @@ type Options struct {
 	Goal *races.ReportedFailure
 	// Changed holds the lines that the user's change has added or edited, if the search judges a change.
 	Changed []races.ChangedLines
+	// KeepsFailures fills races.SuiteReport.Failures.
+	KeepsFailures bool
 	// Found, if set, is called for each new race.
 	Found func(*suite.BuiltSuite, *races.Race)
 }

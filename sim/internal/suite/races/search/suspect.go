@@ -77,5 +77,12 @@ func (s *suspect) excuseAsSequel() races.Failed {
 	return excused
 }
 
+func (s *suspect) asRoundFailure(m suite.Module) races.RoundFailure {
+	return races.RoundFailure{
+		Test: s.Test.Test, Failure: s.Test.Failure, Schedule: s.Schedule,
+		Needs: slices.Concat(s.Test.Parents, s.Group), Stalled: runquery.StalledActivities(m, s.Test.Stalls),
+	}
+}
+
 // passesLater reports whether Ginkgo's FlakeAttempts has repeated the spec with success.
 func (s *suspect) passesLater() bool { return s.Test.State == wire.Passed }
