@@ -171,7 +171,12 @@ func (g *gate) runWithoutFaults(ctx context.Context, s *suite.BuiltSuite) (*suit
 	if g.limits.For > 0 {
 		plan.MaxTestTime = max(g.limits.For/2, minTestTime)
 	}
-	r, err := analysis.RunOnce(ctx, s, g.options.Runner, s.Case(s.Seed, plan))
+	return g.run(ctx, s, s.Case(s.Seed, plan))
+}
+
+// run returns either a result or an error.
+func (g *gate) run(ctx context.Context, s *suite.BuiltSuite, c suite.Invocation) (*suite.SuiteResult, error) {
+	r, err := analysis.RunOnce(ctx, s, g.options.Runner, c)
 	if err == nil && r == nil {
 		return nil, context.Canceled
 	}

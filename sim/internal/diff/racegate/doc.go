@@ -18,5 +18,9 @@
 // and fails the change only if its test can fail without an injected error.
 //
 // An old race may fail several tests. Each of them that the change adds or edits is judged by itself, with a short search for a
-// failure without an injected error.
+// failure without an injected error. A test that takes the place of a removed one is not new.
+//
+// The search takes most failures of an assertion for repeats of the first race there. So if all races are old, the base also gets
+// the schedule of each such failure, with and without the faults of the known races. A failure that the base lacks is analysed, and
+// its race is judged like any other.
 package racegate

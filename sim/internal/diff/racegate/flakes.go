@@ -12,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -42,11 +41,10 @@ func (j *suiteJudge) judgeTest(ctx context.Context, race *races.Race, name strin
 	edit := editOfTest(name, j.edits)
 	isNew := j.base.suite == nil
 	if edit.mayBeNew && !isNew {
-		onBase, err := j.plainTest(ctx, j.base.suite, name)
-		if err != nil {
+		var err error
+		if isNew, err = j.isNewTest(ctx, name); err != nil {
 			return err
 		}
-		isNew = onBase == nil
 	}
 	if isNew && !race.Schedule.HasErrors() {
 		evidence := fmt.Sprintf("%s, but the new test %q fails for it as well, so the change adds a flake", origin.Evidence, name)
@@ -74,14 +72,19 @@ func (j *suiteJudge) judgeTest(ctx context.Context, race *races.Race, name strin
 
 // plainTest returns a test or spec from a suite's run without faults, or nil if that run lacks it.
 func (j *suiteJudge) plainTest(ctx context.Context, s *suite.BuiltSuite, name string) (*suite.TestRun, error) {
-	if j.plainRuns[s] == nil {
-		r, err := analysis.RunOnce(ctx, s, j.options.Runner, s.Case(s.Seed, &suite.FaultPlan{}))
-		if err != nil || r == nil {
-			return nil, cmp.Or(err, context.Canceled)
-		}
-		j.plainRuns[s] = r
+	r, err := j.plainRun(ctx, s)
+	if err != nil {
+		return nil, err
 	}
-	return j.plainRuns[s].Test(name), nil
+	return r.Test(name), nil
+}
+
+// plainRun runs a suite without faults, once.
+func (j *suiteJudge) plainRun(ctx context.Context, s *suite.BuiltSuite) (_ *suite.SuiteResult, err error) {
+	if j.plainRuns[s] == nil {
+		j.plainRuns[s], err = j.run(ctx, s, s.Case(s.Seed, &suite.FaultPlan{}))
+	}
+	return j.plainRuns[s], err
 }
 
 // A testEdit is what the source says about a test that has run. Both fields are false for a test that is only renamed or moved.

@@ -60,7 +60,7 @@ func (g *gate) withoutSearch(ctx context.Context) *summary.SearchText {
 	here := userfile.Absolute(".")
 	j := &g.options.Judging
 	collector := findings.NewCollector(j, &suite.BuiltSuite{Dir: here, Module: suite.ModuleOf(here)})
-	g.describe(collector, len(g.listed.Suites))
+	g.describe(collector, len(g.listed.Suites), "suite")
 	collector.NoteNotRun(g.listed.NotRun)
 	return summary.OfSearch(findings.Conclude(ctx, j, []*findings.SuiteCollector{collector}))
 }
@@ -88,7 +88,11 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 			unreached++
 		}
 	}
-	g.describe(built.Collectors[0], unreached)
+	noun := "suite"
+	if slices.ContainsFunc(targets, func(s *suite.BuiltSuite) bool { return s != nil }) {
+		noun = "other suite"
+	}
+	g.describe(built.Collectors[0], unreached, noun)
 	reports, err := built.Run(ctx, targets, changed)
 	if err != nil {
 		return nil, err
@@ -99,7 +103,7 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 		}
 		collector := built.Collectors[i]
 		collector.NoteChange(choices[i].reason)
-		j := &suiteJudge{gate: g, head: built.Suites[i], edits: choices[i].edits, report: report, isAccepted: collector.Accepts}
+		j := &suiteJudge{gate: g, head: built.Suites[i], edits: choices[i].edits, report: report, isAccepted: collector.Accepts, note: collector.NoteChange}
 		origins, err := j.judge(ctx)
 		if err != nil {
 			return nil, err
@@ -110,10 +114,10 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 }
 
 // describe names the base, and counts the suites that are not searched.
-func (g *gate) describe(collector *findings.SuiteCollector, unreached int) {
+func (g *gate) describe(collector *findings.SuiteCollector, unreached int, noun string) {
 	text := fmt.Sprintf("the change since %s has %s", g.change.base.Revision, render.Plural(len(g.change.files), "file"))
 	if unreached > 0 {
-		text += ", and reaches no test of " + render.Plural(unreached, "suite")
+		text += ", and reaches no test of " + render.Plural(unreached, noun)
 	}
 	collector.NoteChange(text)
 	for _, gap := range g.change.base.Gaps() {

@@ -1,6 +1,7 @@
 package racegate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A suiteJudge finds the origins of the races of one suite.
@@ -25,9 +27,15 @@ type suiteJudge struct {
 	base, oldCode *earlierSuite
 	// isAccepted reports whether a race is known without the base.
 	isAccepted func(*races.Race) bool
-	// origins is the result of judge, and plainRuns holds the results of plainTest.
+	// note adds a sentence to the report.
+	note func(string)
+	// origins is the result of judge, and plainRuns holds the results of plainRun.
 	origins   map[string]findings.RaceOrigin
 	plainRuns map[*suite.BuiltSuite]*suite.SuiteResult
+	// asked holds the races about which the base has been asked.
+	asked []*races.Race
+	// formerTests holds the base's test for each renamed one. It is nil until the base lacks a test.
+	formerTests map[string]wire.Test
 }
 
 // judge returns the origins of the report's races by their IDs. It may finish, replace and add races. After a signal, the races
@@ -64,7 +72,23 @@ func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin,
 			j.origins[race.ID] = interrupted
 		}
 	}
-	return j.origins, nil
+	err := j.judgeBroken(ctx)
+	if err == nil {
+		err = repeatJudge{j}.judgeRepeats(ctx)
+	}
+	if ctx.Err() != nil && err != nil {
+		j.report.NoVerdict = cmp.Or(j.report.NoVerdict, interrupted.Evidence)
+		err = nil
+	}
+	return j.origins, err
+}
+
+// baseSuite builds the base at the first call.
+func (j *suiteJudge) baseSuite(ctx context.Context) *earlierSuite {
+	if j.base == nil {
+		j.base = j.buildBase(ctx)
+	}
+	return j.base
 }
 
 // originOf asks the base about a race.
@@ -74,10 +98,8 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 	}
 	name := j.change.base.Revision
 	console.Say(j.options.Stderr, fmt.Sprintf("looking for %s on %s", race.ID, name))
-	if j.base == nil {
-		j.base = j.buildBase(ctx)
-	}
-	onBase, err := j.look(ctx, j.base, race, true)
+	j.asked = append(j.asked, race)
+	onBase, err := j.look(ctx, j.baseSuite(ctx), race, true)
 	switch {
 	case err != nil:
 		return findings.RaceOrigin{}, err

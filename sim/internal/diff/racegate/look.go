@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 )
 
@@ -46,7 +47,7 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 	if e.suite == nil {
 		return e.sightingWithoutSuite(), nil
 	}
-	r, err := replay.Run(ctx, e.suite, race, j.options.Runner, j.options.Jobs)
+	r, err := j.replayOn(ctx, e, race)
 	if err != nil {
 		return sighting{}, err
 	}
@@ -54,6 +55,9 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 		return s, nil
 	}
 	pair := racePair{race: race, head: j.head, base: e.suite}
+	if pair.activities, err = j.activitiesOf(ctx, race); err != nil {
+		return sighting{}, err
+	}
 	if r.Failure != nil {
 		isSame, err := j.showsSameRace(ctx, pair, r)
 		if err != nil || isSame {
@@ -63,12 +67,61 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 	if !searches {
 		return sighting{absent, "its schedule and similar ones do not show it"}, nil
 	}
-	isSame := func(found *races.Race) bool { return pair.isSame(found, false) }
+	pair.testInBase = r.Race.Test.Name
+	isSame := func(found *races.Race) bool {
+		failsTest := pair.countsIn(found.Test.Name) || slices.ContainsFunc(found.Also, pair.countsIn)
+		return !found.IsUnfinished && failsTest && pair.isSame(found, false)
+	}
 	report, same, err := j.searchBriefly(ctx, j.testsOf(race, r.Race).applyTo(withoutFilters(e.suite)), race, nil, isSame)
-	if err != nil || same != nil {
+	if err != nil || same != nil || slices.ContainsFunc(report.Races, isSame) { // the test may have joined a race later
+		return sighting{presence: present}, err
+	}
+	isHidden, err := repeatJudge{j}.findAmongRepeats(ctx, pair, report)
+	if err != nil || isHidden {
 		return sighting{presence: present}, err
 	}
 	return sightingOfSearch(report, pair, r.Race.Test.Name), nil
+}
+
+// replayOn replays a race with the names that its tests have in an earlier suite. A replay also follows a test by its likeness, but a
+// test that the working tree still has is no former version of another.
+func (j *suiteJudge) replayOn(ctx context.Context, e *earlierSuite, race *races.Race) (_ replay.Replayed, err error) {
+	if e == j.base {
+		if race, _, err = j.runOnBase(ctx, race); err != nil {
+			return replay.Replayed{}, err
+		}
+	}
+	r, err := replay.Run(ctx, e.suite, race, j.options.Runner, j.options.Jobs)
+	if err != nil || r.Race.Test.Name == race.Test.Name {
+		return r, err
+	}
+	kept, err := j.plainTest(ctx, j.head, r.Race.Test.Name)
+	if kept != nil {
+		r = replay.Replayed{Outcome: similar.Absent, Race: race, Missing: replay.MissingTest{Name: race.Test.Name}}
+	}
+	return r, err
+}
+
+// activitiesOf returns racePair.activities.
+func (j *suiteJudge) activitiesOf(ctx context.Context, race *races.Race) (names []string, _ error) {
+	if len(race.Stalled) == 0 {
+		return nil, nil
+	}
+	c := j.head.Case(race.Schedule.Seed, race.Schedule.WithoutFaults().Plan())
+	c.Plan.SurveysStalls = true
+	r, err := j.run(ctx, j.head, c)
+	if err != nil {
+		return nil, err
+	}
+	for _, test := range r.Tests {
+		if test.Sync == nil {
+			continue
+		}
+		for i := range test.Sync.Places {
+			names = append(names, runquery.ActivityAt(j.head.Module, &test.Sync.Places[i].SyncPlace))
+		}
+	}
+	return names, nil
 }
 
 // sightingOfReplay returns the answer of a replay that cannot run the race's test.
@@ -114,10 +167,22 @@ func (j *suiteJudge) showsSameRace(ctx context.Context, pair racePair, r replay.
 		return r.Failure.DataRace != nil, nil
 	}
 	hasSameSchedule := r.Outcome == similar.Fails
-	if hasSameSchedule && pair.failsAtSameAssertion(r.Failure) {
+	seen := &races.Race{Test: r.Race.Test, Failure: *r.Failure, Schedule: r.Schedule}
+	if len(pair.race.Stalled) > 0 { // a point with the same name may hold another goroutine in the base
+		again, err := j.run(ctx, pair.base, pair.base.Case(r.Schedule.Seed, r.Schedule.Plan()))
+		if err != nil {
+			return false, err
+		}
+		seen.Stalled = runquery.StalledActivities(pair.base.Module, runquery.StallsIn(again))
+	}
+	if hasSameSchedule && pair.failsAtSameAssertion(r.Failure) && !pair.stallsOtherCode(seen) {
 		return true, nil
 	}
-	seen := &races.Race{Test: r.Race.Test, Failure: *r.Failure, Schedule: r.Schedule}
+	return j.analysesAsSame(ctx, pair, seen, hasSameSchedule)
+}
+
+// analysesAsSame reports whether the analysis of a failure of an earlier suite gives the pair's race.
+func (j *suiteJudge) analysesAsSame(ctx context.Context, pair racePair, seen *races.Race, hasSameSchedule bool) (bool, error) {
 	analysed, err := search.Finish(ctx, pair.base, seen, search.Options{Run: j.options.Runner, Jobs: j.options.Jobs})
 	return slices.ContainsFunc(analysed.Races, func(found *races.Race) bool { return pair.isSame(found, hasSameSchedule) }), err
 }
@@ -154,17 +219,21 @@ const (
 	minBriefTime   = 30 * time.Second
 )
 
+// briefTime returns the limit of a short search, or 0 for none.
+func (j *suiteJudge) briefTime() time.Duration {
+	if j.limits.For == 0 {
+		return 0
+	}
+	return max(j.limits.For/2, minBriefTime)
+}
+
 // searchBriefly searches a suite for the sake of a race, until it has a wanted race. goal may be nil.
 func (j *suiteJudge) searchBriefly(ctx context.Context, s *suite.BuiltSuite, race *races.Race, goal *races.ReportedFailure, isWanted func(*races.Race) bool) (_ *races.SuiteReport, wanted *races.Race, _ error) {
-	limit := time.Duration(0)
-	if j.limits.For > 0 {
-		limit = max(j.limits.For/2, minBriefTime)
-	}
-	limited, release := stop.WithOvertime(ctx, limit)
+	limited, release := stop.WithOvertime(ctx, j.briefTime())
 	defer release()
 	limited, end := context.WithCancel(limited)
 	defer end()
-	o := search.Options{Run: j.options.Runner, Jobs: j.options.Jobs, Budget: min(max(2*race.First, minBriefRounds), maxBriefRounds), Goal: goal}
+	o := search.Options{Run: j.options.Runner, Jobs: j.options.Jobs, Budget: min(max(2*race.First, minBriefRounds), maxBriefRounds), Goal: goal, KeepsFailures: true}
 	o.Found = func(_ *suite.BuiltSuite, found *races.Race) {
 		if wanted == nil && !found.IsUnfinished && isWanted(found) {
 			wanted = found

@@ -154,6 +154,8 @@ func (l *SuiteCollector) noteBroken(f races.Failed, found []*races.Race) {
 	switch {
 	case f.FollowsLack:
 		l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, remark)
+	case f.BrokenBase != "":
+		l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, remark+"; it fails on "+f.BrokenBase+" too, so fix it, or leave it out with -skip or -ginkgo.skip")
 	case explaining >= 0:
 		f.Failure = wire.FailedAssertion{Place: f.Failure.Place, Message: "see finding " + found[explaining].ID}
 		l.noteFailure(NoteBroken, verdict.Failed, f, remark)

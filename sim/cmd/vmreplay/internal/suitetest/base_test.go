@@ -68,6 +68,32 @@ func TestNow(t *testing.T) {
 	}
 }
 `
+	// In tableTests, the set-up decides whether a second subtest has the race of Later.
+	tableTests = `package store
+
+import "testing"
+
+var usual func(*Store, string)
+
+func TestMain(m *testing.M) {
+	setUp()
+	m.Run()
+}
+
+func TestAdds(t *testing.T) {
+	for i, name := range []string{"late", "usual"} {
+		t.Run(name, func(t *testing.T) {
+			var s Store
+			[]func(*Store, string){(*Store).Later, usual}[i](&s, "web")
+			if s.Count() == 0 {
+				t.Error("nothing is added")
+			}
+		})
+	}
+}
+
+func setUp() { usual = (*Store).Now }
+`
 	soundNow = `s.add(name + "")`
 	racyNow  = "go func() { s.mu.Lock(); s.names = []string{name}; s.mu.Unlock() }()\n\ttime.Sleep(time.Millisecond)"
 )
@@ -169,6 +195,38 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c.edit("store/store_test.go", `s.Now("web")`, `s.Later("web")`)
 		c.edit("store/store.go", "go s.add(name)", "go s.add(name + name)") // the search then has TestLater too
 		c.gate(exitFailed, `^1\. "TestNow" fails`, `^done 1 new finding`)
+	})
+	t.Run("a new race at the assertion of an old one", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store_test.go", "s.Later(\"web\")\n\tif s.Count() == 0", "s.Now(\"db\")\n\ts.Later(\"web\")\n\tif s.Count() < 2")
+		c.commit()
+		c.edit("store/store.go", soundNow, "go s.add(name)\n\ttime.Sleep(time.Millisecond)")
+		c.edit("store/store_test.go", "s.Count() != 1", "s.Count() > 1")
+		c.gate(exitFailed, `^1\. "TestLater" fails`, `it is new: on main`)
+	})
+	t.Run("a set-up that gives an old race to another test", func(t *testing.T) {
+		c := storeRepository(t)
+		write(t, c.module(), map[string]string{"store/store_test.go": tableTests})
+		c.commit()
+		c.edit("store/store_test.go", "usual = (*Store).Now", "usual = (*Store).Later")
+		c.gate(exitFailed, `^1\. "TestAdds/usual" fails`, `it is new: on main`)
+	})
+	t.Run("renamed subtests", func(t *testing.T) {
+		c := storeRepository(t)
+		write(t, c.module(), map[string]string{"store/store_test.go": strings.Replace(tableTests, "usual = (*Store).Now", "usual = (*Store).Later", 1)})
+		c.commit()
+		c.edit("store/store_test.go", `"late"`, `"first"`)
+		c.edit("store/store_test.go", `"usual"`, `"second"`)
+		c.gate(exitOK, `^done 0 new findings, 1 known`)
+	})
+	t.Run("a broken test", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store_test.go", "s.Count() != 1", "s.Count() != 2")
+		c.gate(exitFailed, `^broken "TestNow" fails`)
+		c.commit()
+		c.edit("store/store.go", soundNow, "s.add(name)")
+		c.edit("store/store_test.go", "func TestNow", "func TestAtOnce")
+		c.gate(exitInconclusive, `^no verdict "TestAtOnce" fails`, `it fails on main \S+ too`)
 	})
 	t.Run("a base that does not build", func(t *testing.T) {
 		c := storeRepository(t)

@@ -1,0 +1,197 @@
+package racegate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
+)
+
+// This file finds the new races that hide behind old ones. The search takes most failures of an assertion for repeats of the first
+// race there. An analysis of each would cost dozens of runs, whereas one run shows that the base has a failure too.
+
+// maxAnalyses is how many failures of one assertion in one test are analysed after a search.
+const maxAnalyses = 3
+
+// A repeatJudge examines the failures that a search has not analysed.
+type repeatJudge struct{ suite *suiteJudge }
+
+// judgeRepeats gives the base the failures that the search has taken for repeats, until one of them fails the change.
+func (j repeatJudge) judgeRepeats(ctx context.Context) error {
+	repeats := repeatsIn(j.suite.report)
+	if len(repeats) == 0 || j.failsChange() || j.suite.baseSuite(ctx).suite == nil {
+		return nil
+	}
+	limited, release := stop.After(ctx, j.suite.briefTime())
+	defer release()
+	analyses := map[string]int{}
+	for i, f := range repeats {
+		site := f.Test.Name + " " + races.SiteOf(f.Test, f.Failure)
+		if j.failsChange() || analyses[site] == maxAnalyses {
+			continue
+		}
+		if limited.Err() != nil {
+			j.suite.note("the time has ended before the base got " + render.Plural(len(repeats)-i, "further failure") + " at the assertions of known races")
+			break
+		}
+		schedule, err := j.scheduleThatBasePasses(ctx, f)
+		if err == nil && schedule != nil {
+			analyses[site]++
+			err = j.judgeRepeat(ctx, &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: *schedule})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// failsChange reports whether a race has failed the change already.
+func (j repeatJudge) failsChange() bool {
+	return slices.ContainsFunc(j.suite.report.Races, func(race *races.Race) bool { return j.suite.origins[race.ID].Kind == findings.Introduced })
+}
+
+// repeatsIn returns the failures at the assertions that a race explains. Of those with the same faults, it keeps the first.
+func repeatsIn(report *races.SuiteReport) (repeats []races.RoundFailure) {
+	isUnexplained := map[string]bool{}
+	for _, f := range slices.Concat(report.Unsettled, report.Unrepeatable, report.Excused) {
+		isUnexplained[races.SiteOf(f.Test, &f.Failure)] = true
+	}
+	isTaken := map[string]bool{}
+	for _, f := range report.Failures {
+		site := races.SiteOf(f.Test, f.Failure)
+		key := fmt.Sprint(f.Test.Name, site, f.Stalled, operationsOf(f.Schedule.Last().Faults), f.Schedule.HasErrors())
+		if !isUnexplained[site] && !isTaken[key] {
+			isTaken[key] = true
+			repeats = append(repeats, f)
+		}
+	}
+	return repeats
+}
+
+// scheduleThatBasePasses returns a form of a failure's schedule that fails only the working tree, or nil. A round may have had
+// the faults of an old race beside those of a new one, so the schedule also runs without the former.
+func (j repeatJudge) scheduleThatBasePasses(ctx context.Context, f races.RoundFailure) (*races.Schedule, error) {
+	schedule := f.Alone()
+	onHead, err := j.failsHead(ctx, f, schedule)
+	if err == nil && !onHead {
+		schedule = f.Schedule
+	}
+	isShared := false
+	if err == nil {
+		isShared, err = j.failsBase(ctx, f, schedule)
+	}
+	if err != nil || !isShared {
+		return &schedule, err
+	}
+	rest := withoutFaultsOf(j.suite.report.Races, schedule)
+	if left := len(rest.Faults()); left == 0 || left == len(schedule.Faults()) {
+		return nil, nil
+	}
+	if onHead, err = j.failsHead(ctx, f, rest); err != nil || !onHead {
+		return nil, err
+	}
+	if isShared, err = j.failsBase(ctx, f, rest); err != nil || isShared {
+		return nil, err
+	}
+	return &rest, nil
+}
+
+// withoutFaultsOf removes the faults at the operations at which some races have theirs.
+func withoutFaultsOf(known []*races.Race, s races.Schedule) races.Schedule {
+	var operations []string
+	for _, race := range known {
+		operations = append(operations, operationsOf(race.Schedule.Faults())...)
+	}
+	return s.WithOnly(slices.DeleteFunc(s.PlacedFaults(), func(f races.PlacedFault) bool { return slices.Contains(operations, operationOf(f.Fault)) }))
+}
+
+// failsHead reports whether a schedule gives the working tree a failure again.
+func (j repeatJudge) failsHead(ctx context.Context, f races.RoundFailure, s races.Schedule) (bool, error) {
+	r, err := j.suite.run(ctx, j.suite.head, j.suite.head.Case(s.Seed, s.Plan()))
+	if err != nil {
+		return false, err
+	}
+	return runquery.FailsIn(r, f.Test.Name) && r.Test(f.Test.Name).Failure.Place == f.Failure.Place, nil
+}
+
+// failsBase reports whether a schedule gives the base a failure too.
+func (j repeatJudge) failsBase(ctx context.Context, f races.RoundFailure, s races.Schedule) (bool, error) {
+	race := &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: s}
+	renamed, r, err := j.suite.runOnBase(ctx, race)
+	if err != nil || !runquery.FailsIn(r, renamed.Test.Name) {
+		return false, err
+	}
+	test := r.Test(renamed.Test.Name)
+	pair := racePair{race: race, head: j.suite.head, base: j.suite.base.suite}
+	stallsOtherCode := races.StallOtherCode(f.Stalled, runquery.StalledActivities(pair.base.Module, test.Stalls))
+	return pair.failsAlike(test.Failure) && !stallsOtherCode, nil
+}
+
+// judgeRepeat analyses a failure that the base lacks under the same schedule, and asks the base about its race.
+func (j repeatJudge) judgeRepeat(ctx context.Context, seen *races.Race) error {
+	limited, release := stop.After(ctx, 2*j.suite.briefTime())
+	defer release()
+	found, err := search.Finish(limited, j.suite.head, seen, search.Options{Run: j.suite.options.Runner, Jobs: j.suite.options.Jobs})
+	if limited.Err() != nil {
+		const text = "%q fails at %s under a schedule that the base passes, and the time has ended before the analysis: give --for more time"
+		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, fmt.Sprintf(text, seen.Test.Name, races.SiteOf(seen.Test, &seen.Failure)))
+		return ctx.Err()
+	}
+	if err != nil || len(found.Races) == 0 {
+		return err
+	}
+	race := found.Races[0]
+	if j.suite.isAccepted(race) || j.hasAnswerFor(race) {
+		j.suite.merge(race)
+		return nil
+	}
+	origin, err := j.suite.originOf(ctx, race)
+	if err := errors.Join(err, ctx.Err()); err != nil {
+		return err
+	}
+	j.suite.takeFlake(race, origin)
+	return nil
+}
+
+// hasAnswerFor reports whether an earlier answer of the base covers a race. The ID does not suffice unless the race needs an error:
+// an old mistake may make another test flaky, and a test that does not wait may race with another goroutine.
+func (j repeatJudge) hasAnswerFor(race *races.Race) bool {
+	return slices.ContainsFunc(j.suite.asked, func(known *races.Race) bool {
+		isSameFlake := !known.Schedule.HasErrors() && known.Test.Name == race.Test.Name && !races.StallOtherCode(known.Stalled, race.Stalled)
+		return known.ID == race.ID && (isSameFlake || race.Schedule.HasErrors())
+	})
+}
+
+// findAmongRepeats reports whether a race hides behind another one in the search of an earlier suite. It analyses the failures
+// that have had the race's faults.
+func (j repeatJudge) findAmongRepeats(ctx context.Context, pair racePair, report *races.SuiteReport) (bool, error) {
+	repeats := slices.DeleteFunc(repeatsIn(report), func(f races.RoundFailure) bool {
+		return !pair.countsIn(f.Test.Name) || !pair.failsAlike(f.Failure) || !hasTriggerOf(pair.race, f)
+	})
+	for _, f := range repeats[:min(len(repeats), maxAnalyses)] {
+		isSame, err := j.suite.analysesAsSame(ctx, pair, &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: f.Schedule}, false)
+		if err != nil || isSame {
+			return isSame, err
+		}
+	}
+	return false, nil
+}
+
+// hasTriggerOf reports whether a failure has had faults in all activities that a race stalls, or else at all its operations.
+func hasTriggerOf(race *races.Race, f races.RoundFailure) bool {
+	needed, present := race.Stalled, f.Stalled
+	if len(needed) == 0 {
+		needed = operationsOf(race.Schedule.Faults())
+		present = operationsOf(f.Schedule.Faults())
+	}
+	return runquery.HoldsForAll(needed, func(name string) bool { return slices.Contains(present, name) })
+}

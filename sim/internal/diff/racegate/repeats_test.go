@@ -1,0 +1,77 @@
+package racegate
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+)
+
+func delaying(points ...string) races.Schedule {
+	entry := races.FaultedTest{Name: "test"}
+	for _, point := range points {
+		entry.Faults = append(entry.Faults, engine.Fault{Point: point, Delay: time.Second})
+	}
+	return races.Schedule{Entries: []races.FaultedTest{entry}}
+}
+
+// failingAfter returns a runner whose only test fails if it has a fault at one of some points of its suite.
+func failingAfter(points map[*suite.BuiltSuite][]string) suite.CaseRunner {
+	return func(_ context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		test := &suite.TestRun{Test: wire.Test{Name: "test"}}
+		for s, racing := range points {
+			isRacing := func(point string) bool { return races.HasPoint(c.Plan.Faults["test"], point) }
+			if c.Dir == s.Dir && slices.ContainsFunc(racing, isRacing) {
+				test.Failure = &wire.FailedAssertion{}
+			}
+		}
+		return &suite.SuiteResult{Tests: []*suite.TestRun{test}}, nil
+	}
+}
+
+func TestTheFaultsOfAnOldRaceHideNoNewOne(t *testing.T) {
+	const old, alsoOld, added, harmless = "a: create Secret #1", "a: create Pod #1", "a: create Service #1", "a: get Node #1"
+	head, base := &suite.BuiltSuite{Dir: "head"}, &suite.BuiltSuite{Dir: "base"}
+	j := &suiteJudge{gate: &gate{}, head: head, base: &earlierSuite{suite: base}}
+	j.report = &races.SuiteReport{Races: []*races.Race{{Schedule: delaying(old)}}}
+	j.options.Runner = failingAfter(map[*suite.BuiltSuite][]string{head: {old, alsoOld, added}, base: {old, alsoOld}})
+	for name, c := range map[string]struct{ round, want []string }{
+		"the old race":          {[]string{old, harmless}, nil},
+		"another old race":      {[]string{old, alsoOld}, nil},
+		"a new race":            {[]string{added}, []string{added}},
+		"both races in a round": {[]string{old, added}, []string{added}},
+	} {
+		f := races.RoundFailure{Test: wire.Test{Name: "test"}, Failure: &wire.FailedAssertion{}, Schedule: delaying(c.round...)}
+		s, err := repeatJudge{j}.scheduleThatBasePasses(t.Context(), f)
+		var got []string
+		if s != nil {
+			got = operationsOf(s.Faults())
+		}
+		if want := operationsOf(delaying(c.want...).Faults()); err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: expected the faults %q, found %q and %v", name, want, got, err)
+		}
+	}
+}
+
+func TestAnotherGoroutineIsAnotherRaceUnlessItReplacesTheOldOne(t *testing.T) {
+	stalling := func(activity string) *races.Race { return &races.Race{ID: "assertion", Stalled: []string{activity}} }
+	for name, c := range map[string]struct {
+		old        string
+		activities []string
+		want       bool
+	}{
+		"the same goroutine":  {"Now", []string{"Now", "Later"}, true},
+		"a further goroutine": {"Later", []string{"Now", "Later"}, false},
+		"a renamed function":  {"Later", []string{"Now"}, true},
+	} {
+		pair := racePair{race: stalling("Now"), activities: c.activities}
+		if got := pair.isSame(stalling(c.old), true); got != c.want {
+			t.Errorf("%s: expected %v, found %v", name, c.want, got)
+		}
+	}
+}
