@@ -35,6 +35,10 @@ func TestAChangeBeginsWhereItLeavesItsBase(t *testing.T) {
 	extend("two")
 	expect(root, "main", first)
 	expect(root, "mian", `found "mian"`)
+	git(t, root, "tag", "main")
+	expect(root, "main", `found a tag and a branch named "main"`)
+	expect(root, "heads/main", first)
+	git(t, root, "tag", "--delete", "main")
 
 	unmerged := shallowClone("1")
 	expect(unmerged, "main", "git fetch --unshallow")

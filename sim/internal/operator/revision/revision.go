@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -53,7 +54,7 @@ func (r Revision) String() string {
 func Open(ctx context.Context, dir string) (*Repository, error) {
 	root, err := git(ctx, dir).line("rev-parse", "--show-toplevel")
 	if err != nil {
-		return nil, fmt.Errorf("%s: expected a folder in a git repository: %w", dir, err)
+		return nil, fmt.Errorf("%s: expected a folder in a git repository, so run the command in a clone: %w", dir, err)
 	}
 	return &Repository{Root: filepath.FromSlash(root)}, nil
 }
@@ -68,11 +69,22 @@ func (r *Repository) Resolve(ctx context.Context, name string) (Revision, error)
 	switch {
 	case ok:
 		tagged, _ := r.commit(ctx, "refs/tags/"+name)
+		if tagged == commit && r.hasBranchBeside(ctx, name, tagged) {
+			return Revision{}, fmt.Errorf("expected one revision, found a tag and a branch named %q at different commits: write tags/%[1]s, heads/%[1]s or remotes/%[1]s", name)
+		}
 		return Revision{commit, name, tagged == commit}, nil
 	case r.isShallow(ctx):
 		return Revision{}, fmt.Errorf("expected a git revision, found %q, which this shallow clone does not have: %s", name, deepen)
 	}
 	return Revision{}, fmt.Errorf("expected a git revision, found %q, which is no commit, branch or tag in %s: check its spelling, or run git fetch", name, r.Root)
+}
+
+// hasBranchBeside reports whether a branch with the name of a tag is at another commit. Git would silently take the tag.
+func (r *Repository) hasBranchBeside(ctx context.Context, name, tagged string) bool {
+	return slices.ContainsFunc([]string{"refs/heads/", "refs/remotes/"}, func(prefix string) bool {
+		commit, ok := r.commit(ctx, prefix+name)
+		return ok && commit != tagged
+	})
 }
 
 // deepen names all branches, because a shallow clone tracks only one.

@@ -90,7 +90,7 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.limits.For <= 0, fmt.Sprintf("expected a duration above 0, found %v", s.limits.For), "for")
 	reject(s.limits.Budget <= 0, fmt.Sprintf("expected at least 1, found %d", s.limits.Budget), "budget")
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
-	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
+	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline", "base")
 	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "divide", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
 	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes", "base")
