@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
@@ -37,7 +38,7 @@ func findStuckRetry(a *analysis.FailureAnalysis, r *races.Race) *damage {
 	if !isFound && lacking != nil && a.RepairingWrites == nil {
 		e, isFound = errorOfWorker(a.Failing, lacking.Worker)
 	}
-	if !isFound {
+	if !isFound || isDuringDelay(a.Failing, e.At) {
 		return nil
 	}
 	message := strings.Join(strings.Fields(e.Text), " ")
@@ -61,6 +62,12 @@ func findStuckRetry(a *analysis.FailureAnalysis, r *races.Race) *damage {
 	isAssertion := func(s races.RaceSide) bool { return s.Point == "" && slices.Equal(s.Stack, assertion.Stack) }
 	d.sides = append(slices.DeleteFunc(slices.Clone(r.Sides), isAssertion), side)
 	return d
+}
+
+// isDuringDelay reports whether a fault still holds an operation at some time. A conflict that repeats while a cache is stale ends
+// with that delay, so it is no stuck retry.
+func isDuringDelay(t *suite.TestRun, at time.Duration) bool {
+	return slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool { return o.Raised <= at && at < o.Raised+o.Fault.Delay })
 }
 
 func isFailedByFault(o *suite.Operation) bool { return suite.IsError(o.Fault) }
