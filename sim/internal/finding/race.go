@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -75,7 +76,11 @@ func (f *Finding) completeRace(view *render.Description) {
 		view.Check = render.ProbeClass
 	}
 	view.Elsewhere = f.Replay
-	if f.Account.Search != "" {
+	switch {
+	case f.Account.Search == "":
+	case f.File != "":
+		view.Elsewhere = render.ReplayInSuite(filepath.Base(f.File)) + " # with a copy of the saved file, such as the job's artifact"
+	default:
 		view.Elsewhere = f.Account.Search + "; " + render.ReplayInSuite(f.ID)
 	}
 	view.Details = slices.Concat(strings.Split(f.Message, "\n"), f.Why)
