@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
@@ -35,6 +36,10 @@ func TestRunWithKindsFromTheSourceOfACheckout(t *testing.T) {
 	r := newLaunchersRepository(t)
 	r.reportStops()
 	expect(t, []string{"run", "halted.yaml", "--repeat", "2"}, exitOK)
+	r.write("vm-runs.yaml", strings.Replace(vmRunsWith(ofOwnTree), "[virt-controller]", "[kubelet]", 1))
+	expect(t, []string{"run", "vm-runs.yaml", "--repeat", "2"}, exitOK) // the program gets its configuration without given.operator
+	r.replace("vm-runs.yaml", "given: {", "given: {without: [KubeVirt/kubevirt], ")
+	expect(t, []string{"run", "vm-runs.yaml"}, exitFailed, "runs")
 	expect(t, []string{"validate"}, exitOK) // the pack's scenarios
 	r.replace("pkg/names/names.go", `Version: "v1"`, `Version: "v1alpha3"`)
 	expect(t, []string{"run", "halted.yaml"}, exitBadInput, "the pack for KubeVirt cannot start this version", "kubevirt.io/v1, found none")

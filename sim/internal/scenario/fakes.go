@@ -24,12 +24,11 @@ func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
 				parts = d.without(parts, syntax.Name{Text: out, Pos: name.Pos})
 			case name.Text == wholeCluster:
 				*works = &name.Pos
-				for _, part := range d.Catalog.Cluster.Fakes {
-					parts = append(parts, syntax.Name{Text: part, Pos: name.Pos})
-				}
+				parts = withImplied(parts, d.Catalog.Cluster.Fakes, name.Pos, nil)
+				parts = withImplied(parts, d.installation.fakes, name.Pos, all)
 			default:
 				d.checkFake(name, "fake", append([]string{wholeCluster}, d.Catalog.Fakes...))
-				parts = append(append(parts, name), d.dependencies(name, all)...)
+				parts = withImplied(append(parts, name), d.Catalog.Brings[name.Text], name.Pos, all)
 			}
 		}
 		for _, part := range parts {
@@ -62,15 +61,14 @@ func (d *document) checkFake(name syntax.Name, what string, valid []string) {
 	}
 }
 
-// dependencies returns the simulated components that the named one requires and that are not listed
-// explicitly.
-func (d *document) dependencies(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
-	for _, part := range d.Catalog.Brings[name.Text] {
-		if !slices.Contains(syntax.Texts(named), part) {
-			all = append(all, syntax.Name{Text: part, Pos: name.Pos})
+// withImplied adds to parts the simulated components that an entry implies, unless parts has them or the scenario names them.
+func withImplied(parts []syntax.Name, implied []string, entry Pos, named []syntax.Name) []syntax.Name {
+	for _, part := range implied {
+		if !slices.Contains(syntax.Texts(slices.Concat(parts, named)), part) {
+			parts = append(parts, syntax.Name{Text: part, Pos: entry})
 		}
 	}
-	return all
+	return parts
 }
 
 // without removes the simulated component out from the components listed before it.

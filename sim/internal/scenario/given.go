@@ -47,8 +47,11 @@ func (g *Given) FrontEnds() int {
 func (d *document) given(g *Given) syntax.Field {
 	var fixtures []syntax.Name
 	var own []Object
+	var omitted []string
 	var works *Pos // the position of "fakes: cluster", if present
-	f := d.Mapping("given", "the initial state of the cluster", syntax.Mapping{What: "given", Fields: slices.Concat(d.operatorFields(), syntax.Fields{
+	f := d.Mapping("given", "the initial state of the cluster", syntax.Mapping{What: "given", Fields: slices.Concat(syntax.Fields{
+		d.operatorField(),
+		d.withoutField(&omitted),
 		d.Names("crds", "files and directories with CRDs to install, relative to the scenario file. If the scenario, the project file and --crds name none, the CRDs in a source tree's config/crd, crds, charts/*/crds, deploy and api are installed; [] disables that", "path", new([]string), func([]syntax.Name) {}),
 		d.later(&g.Later),
 		d.Names("fixtures", "shared files of objects: base/two-nodes refers to fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
@@ -74,6 +77,7 @@ func (d *document) given(g *Given) syntax.Field {
 			g.Objects = append(g.Objects, d.load.fixture(name, nil)...)
 		}
 		g.Objects = append(g.Objects, own...)
+		g.Objects = append(d.installedObjects(g.Objects, omitted), g.Objects...)
 		if works != nil {
 			g.Objects = append(d.defaultObjects(g.Objects, *works), g.Objects...)
 		}

@@ -36,6 +36,7 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 			isReadable = d.edit(fsys, s)
 		}
 		if isReadable {
+			d.install()
 			r.Read(r.Root, d.scenario(s))
 		}
 	}
@@ -82,8 +83,9 @@ type loader struct {
 // A document reads one scenario file.
 type document struct {
 	*syntax.Reader
-	load *loader
-	name string // the file name without directory and extension
+	load         *loader
+	name         string // the file name without directory and extension
+	installation installation
 }
 
 // maxUntil limits the length of a run in virtual time. A month takes seconds to simulate, and

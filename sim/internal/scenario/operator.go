@@ -14,18 +14,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
-// operatorFields returns the fields of given that expansion consumes before the file is read.
-func (d *document) operatorFields() syntax.Fields {
+// operatorField returns the field of given that expansion consumes before the file is read.
+func (d *document) operatorField() syntax.Field {
 	operator := d.Texts("operator", "runs the repository's operator as vmreplay try does, with its CRDs, its installation, and the objects that the samples of these kinds need, from 20s on; "+
 		"an object can then be written as {sample: KIND} or {sample: FILE}, with further fields to merge over the sample", "kind", new([]string))
 	list := operator.Schema
 	operator.Type = "a kind, or a list of kinds"
 	operator.Schema = func() syntax.Schema { return syntax.Schema{"anyOf": []syntax.Schema{{"type": "string"}, list()}} }
-	without := d.Texts("without", "objects to leave out of those that operator adds, each as KIND/NAME", "object", new([]string))
-	without.Read = func(n *yaml.Node) {
-		d.Errorf(d.Pos(n), "without applies only to the objects of given.operator: add operator, or remove without")
-	}
-	return syntax.Fields{operator, without}
+	return operator
 }
 
 // An expansion replaces given.operator and the references to samples with what they stand for. It edits the parsed
@@ -69,7 +65,7 @@ func (d *document) expand(s *Scenario) bool {
 	e.resolveSamples()
 	e.addObjects()
 	yamledit.Delete(given, "operator")
-	yamledit.Delete(given, "without")
+	e.trimOmissions()
 	var err error
 	if s.Expanded, err = yaml.Marshal(d.Root); err != nil {
 		d.Errorf(d.Pos(kinds), "operator: %v", err)
@@ -175,6 +171,19 @@ func (e *expansion) addObjects() {
 	objects.Content, timeline.Content = append(initial, objects.Content...), append(events, timeline.Content...)
 	for _, n := range omitted {
 		e.IsOneOf(e.ReadText(n, "without"), "object", names)
+	}
+}
+
+// trimOmissions keeps only those entries of given.without that the expanded scenario still needs. Reading it adds the objects
+// of the installation again.
+func (e *expansion) trimOmissions() {
+	installation := e.findInstallation()
+	kept := slices.DeleteFunc(slices.Clone(oneOrMore(yamledit.Field(e.given, "without"))), func(n *yaml.Node) bool {
+		return !slices.Contains(installation.names(), n.Value)
+	})
+	yamledit.Delete(e.given, "without")
+	if len(kept) > 0 {
+		listIn(e.given, "without").Content = kept
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/setting"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // A Simulator loads scenarios for a cluster that has the kinds, fakes and controllers of its packs.
@@ -34,8 +35,11 @@ type loader interface {
 	// WithReal returns a simulator in which a real program replaces the named fake or controller type.
 	// The objects in the manifests are installed with it. A replaced fake's process becomes one of the
 	// scenario's controllers, and Options.Runner must run it.
-	WithReal(part string, manifests ...string) (*Simulator, error) // WithSetups returns a simulator that finds the setups of given.operator in a folder.
+	WithReal(part string, manifests ...string) (*Simulator, error)
+	// WithSetups returns a simulator that finds the setups of given.operator in a folder.
 	WithSetups(dir string) *Simulator
+	// WithInstallations returns a simulator that adds to each scenario what the programs of its source trees need.
+	WithInstallations(of func(tree string) syntax.Installation) *Simulator
 	// WithNeighbours returns a simulator with real neighbours. It loads each scenario from the source that rewrite returns.
 	WithNeighbours(all []NeighbourSetup, rewrite func(scenario.Source) scenario.Source) (*Simulator, error)
 

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // With implements the method of run.Simulator.
@@ -26,6 +27,7 @@ func (s *simulator) withCRDs(crds []string) (*simulator, error) {
 	}
 	more := cmp.Or(s.without, s).clone()
 	more.crds, more.real, more.setups = append(more.crds, crds...), s.real, s.setups
+	more.installed = s.installed
 	for _, r := range defined {
 		more.define(r)
 	}
@@ -55,12 +57,21 @@ func (s *simulator) WithSetups(dir string) *run.Simulator {
 	return more.public
 }
 
+// WithInstallations implements run.Simulator.
+func (s *simulator) WithInstallations(of func(tree string) syntax.Installation) *run.Simulator {
+	more := *s
+	more.public = run.NewSimulator(&more)
+	more.installed = of
+	more.catalog.Installed = of
+	return more.public
+}
+
 // clone copies the simulator's inputs. The caller modifies the copy and then calls build.
 func (s *simulator) clone() *simulator {
 	kinds := cmp.Or(s.neighbours.before, s) // build adds those of the neighbours again
 	return &simulator{
 		packs: slices.Clone(kinds.packs), custom: slices.Clone(kinds.custom), crds: slices.Clone(s.crds), neighbours: s.neighbours,
-		without: s.without, defaults: s.defaults, around: s.around, real: s.real, setups: s.setups,
+		without: s.without, defaults: s.defaults, around: s.around, real: s.real, setups: s.setups, installed: s.installed,
 	}
 }
 

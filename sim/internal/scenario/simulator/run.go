@@ -184,7 +184,7 @@ func (w *SimulatedCluster) result(r *run.Result, o *Options) {
 	for _, a := range r.Advice {
 		r.Remarks = append(r.Remarks, a.String())
 	}
-	r.Remarks = append(r.Remarks, w.timeline.rejected...)
+	r.Remarks = slices.Concat(r.Remarks, w.timeline.rejected, w.idlePrograms(r.Checks))
 }
 
 // addReport adds to a result what is known only when the processes have ended.

@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/stubs"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // A simulator implements run.Simulator. It is immutable, so concurrent runs may share it.
@@ -33,6 +34,7 @@ type simulator struct {
 	real       []realProgram
 	neighbours realNeighbours
 	setups     string // the folder with the setups of given.operator
+	installed  func(tree string) syntax.Installation
 	catalog    scenario.Catalog
 	resources  []apiserver.Resource
 	fakes      []fakekit.Definition
@@ -99,6 +101,7 @@ func (s *simulator) build() (*simulator, error) {
 	s.fakes = cluster.InOrder(s.fakes)
 	s.catalog = s.newCatalog()
 	s.catalog.Setups = s.setups
+	s.catalog.Installed = s.installed
 	var err error
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
 		return nil, fmt.Errorf("declaring the kinds for CEL expressions: %w", err)

@@ -35,6 +35,9 @@ type Catalog struct {
 	Expecting func(Later) (Catalog, error)
 	// Setups is the folder in which a command has prepared the operator for given.operator, or "".
 	Setups string
+	// Installed returns what a pack installs for the program of a source tree. The name "" means the tree under test.
+	// It may be nil.
+	Installed func(tree string) Installation
 	// Renames translates the names of an earlier release.
 	Renames migrate.Renames
 }
@@ -52,6 +55,16 @@ type Cluster struct {
 	Fakes []string
 	// Objects are default objects. A scenario that has objects of the same kind replaces them.
 	Objects []map[string]any
+}
+
+// An Installation is what the program of a product needs in every scenario.
+type Installation struct {
+	// Objects are added to the initial objects, except for those of which the scenario has its own version.
+	Objects []map[string]any
+	// Replaceable lists the kinds of which one object of the scenario replaces all of Objects.
+	Replaceable []string
+	// Fakes are added to those of Cluster.
+	Fakes []string
 }
 
 // Kind returns the kind with the given name, or the zero Kind.

@@ -54,7 +54,9 @@ func extend[T any](s *Scope, by func(T) (Catalog, error), more T) error {
 	}
 	cat, err := by(more)
 	if err == nil {
-		cat.Renames, cat.Setups = s.Catalog.Renames, s.Catalog.Setups
+		cat.Renames = s.Catalog.Renames
+		cat.Setups = s.Catalog.Setups
+		cat.Installed = s.Catalog.Installed
 		s.Catalog = cat
 	}
 	return err

@@ -48,10 +48,10 @@ func (s *CodeSource) Simulator() (*run.Simulator, error) {
 	if err == nil {
 		m, err = s.Trees.RealChoice().withNeighbours(m)
 	}
-	if err != nil || s.Setups == "" {
-		return m, err
+	if err != nil {
+		return nil, err
 	}
-	return m.WithSetups(s.Setups), nil
+	return m.WithInstallations(installations(s.Trees)).WithSetups(s.Setups), nil
 }
 
 func (s *CodeSource) withCRDs() (*run.Simulator, error) {

@@ -47,21 +47,9 @@ func (c *Checkout) writeOwnScenario(s *scenariofiles.Selection, name string) (st
 		}
 		return name, nil
 	}
-	dir, known := ofSelectedTree(&s.Trees)
+	dir, known := s.Trees.OfPack()
 	if sc := scenarioOf(known, name); sc != nil {
 		return c.writeScenario(dir, sc, "")
-	}
-	return "", nil
-}
-
-// ofSelectedTree returns the folder and the profile of the project's tree under test, if that tree runs the program of a pack.
-func ofSelectedTree(t *scenariofiles.Trees) (dir string, _ *operator.Profile) {
-	tree, err := t.Config()
-	if err != nil || tree.Main == nil {
-		return "", nil
-	}
-	if known := operator.ProfileOf(tree.Tree.Dir); known != nil && known.Runs(tree.Tree.Package) {
-		return tree.Tree.Dir, known
 	}
 	return "", nil
 }
