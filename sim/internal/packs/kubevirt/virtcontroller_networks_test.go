@@ -18,7 +18,7 @@ func TestLauncherAsksForTheMultusNetworks(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := launcher.Render(facts.ReadVMI(o), facts.Compute, "").Annotations
-	const want = `[{"interface":"podca978112ca1","name":"side","namespace":"default"},{"interface":"pod3e23e816003","name":"storage","namespace":"infra"}]`
+	const want = `[{"name":"side","namespace":"default","interface":"podca978112ca1"},{"name":"storage","namespace":"infra","interface":"pod3e23e816003"}]`
 	if got["k8s.v1.cni.cncf.io/networks"] != want || got["v1.multus-cni.io/default-network"] != "flat" {
 		t.Errorf("want the default network flat and %s, got %v", want, got)
 	}

@@ -48,7 +48,7 @@ func readAddress(r engine.Revision) *address {
 }
 
 func workloadOf(p *fakekit.Pod) string {
-	return p.Sibling(cmp.Or(p.Label(facts.LabelVMName), p.Ref.Name))
+	return p.Sibling(cmp.Or(facts.InstanceName(p), p.Ref.Name))
 }
 
 type servers struct {

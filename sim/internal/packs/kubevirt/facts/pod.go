@@ -46,3 +46,9 @@ func InstanceUID(p *fakekit.Pod) string { return cmp.Or(p.OwnerUID, p.Label(Labe
 
 // Down reports whether the pod or its compute container has terminated.
 func (p *Pod) Down() bool { return p.Final() || p.ComputeEnded }
+
+// InstanceName returns the name of a launcher's VMI, or "" for another pod. The label is only a fallback, because it holds the
+// guest's host name.
+func InstanceName(p *fakekit.Pod) string {
+	return cmp.Or(p.Annotation(AnnotationDomain), p.Label(LabelVMName))
+}

@@ -136,7 +136,7 @@ func (v *Handler) forget(key string) {
 
 // launcherExited handles the exit of a launcher, which also ends its domain.
 func (v *Handler) launcherExited(pod *fakekit.Pod, succeeded bool) {
-	key := pod.Sibling(pod.Label(facts.LabelVMName))
+	key := pod.Sibling(facts.InstanceName(pod))
 	vmi := v.vmis.Get(key)
 	if vmi == nil {
 		return

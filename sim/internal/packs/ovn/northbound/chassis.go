@@ -163,7 +163,7 @@ type network struct{ *Chassis }
 // PortsOf returns the port names of a pod. A VM's ports are named after the VM, so the source and
 // target pods of a migration share them (kubevirt.md#launcher-pods).
 func (n network) PortsOf(pod *fakekit.Pod) []string {
-	return n.Chassis.PortsOf(pod.Sibling(cmp.Or(pod.Label(facts.LabelVMName), pod.Ref.Name)))
+	return n.Chassis.PortsOf(pod.Sibling(cmp.Or(facts.InstanceName(pod), pod.Ref.Name)))
 }
 
 // TimeoutLog returns what kube-ovn-cni logs when it gives up waiting for a port.

@@ -134,11 +134,7 @@ func (c *Cache) InstanceOf(pod *facts.Pod) *facts.VMI {
 	if owner := hotplug.LauncherOf(c.Pods, pod); owner != nil {
 		pod = owner
 	}
-	name := pod.Label(facts.LabelVMName)
-	if name == "" {
-		name = pod.Annotation(facts.AnnotationDomain)
-	}
-	vmi := c.VMIs.Get(pod.Sibling(name))
+	vmi := c.VMIs.Get(pod.Sibling(facts.InstanceName(&pod.Pod)))
 	if vmi == nil || vmi.UID != facts.InstanceUID(&pod.Pod) {
 		return nil
 	}

@@ -22,6 +22,11 @@ const DefaultImage = "virt-launcher"
 // graceMargin is how many seconds a launcher pod gets in addition to its guest's grace period.
 const graceMargin = 30
 
+// copiedFields are the fields of a VMI's spec that the pod's spec has too.
+var copiedFields = []string{
+	"affinity", "dnsConfig", "dnsPolicy", "priorityClassName", "schedulerName", "subdomain", "tolerations", "topologySpreadConstraints",
+}
+
 // A Template is a launcher pod that has not been created yet. Callers may modify its maps.
 type Template struct {
 	Labels, Annotations, Spec map[string]any
@@ -32,25 +37,19 @@ type Template struct {
 // container that runs the VM; an empty image means DefaultImage.
 func Render(vmi *facts.VMI, container, image string) *Template {
 	t := &Template{vmi: vmi, Labels: map[string]any{}, Annotations: map[string]any{}}
-	for name, value := range fakekit.Map(vmi.Content(), "metadata", "labels") {
-		if name != facts.LabelNodeName && name != facts.LabelTargetNodeName {
-			t.Labels[name] = value
-		}
-	}
-	t.Labels[facts.LabelApp] = facts.Launcher
-	t.Labels[facts.LabelCreatedBy] = vmi.UID
-	t.Labels[facts.LabelVMName] = vmi.Ref.Name
-	t.Annotations[facts.AnnotationDomain] = vmi.Ref.Name
-	t.Annotations[facts.AnnotationTransportUnix] = "true"
+	t.addAnnotations(container)
+	t.addLabels()
 	t.addNetworks()
 	t.Spec = map[string]any{
 		"restartPolicy":                 "Never",
+		"hostname":                      hostname(vmi),
+		"enableServiceLinks":            false,
 		"terminationGracePeriodSeconds": vmi.GracePeriod() + graceMargin,
 		"nodeSelector":                  NodeSelector(vmi),
 		"readinessGates":                []any{map[string]any{"conditionType": facts.GateUnpaused}},
 		"containers":                    []any{compute(vmi, container, cmp.Or(image, DefaultImage))},
 	}
-	for _, field := range []string{"affinity", "tolerations", "topologySpreadConstraints", "priorityClassName", "schedulerName"} {
+	for _, field := range copiedFields {
 		if value := fakekit.Field(vmi.Content(), "spec", field); value != nil {
 			t.Spec[field] = value
 		}
