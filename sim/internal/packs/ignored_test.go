@@ -135,7 +135,7 @@ func TestIgnoredFields(t *testing.T) {
 			object: "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {namespace: default, name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, dataSource: {kind: PersistentVolumeClaim, name: b}}}",
 			want:   []string{"the fake volumes does not implement spec.dataSource"}},
 		"a hot-plugged claim": {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, true))},
-		"any other claim":     {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, false)), want: []string{"claimName"}},
+		"any other claim":     {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, false))},
 		"an allowed field":    {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(imported, false))},
 		"its unallowed field": {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(imported, true)), want: []string{"hotpluggable"}},
 		"a request in the status": {fakes: kubevirt, object: fmt.Sprintf(vm, "", guest),
@@ -272,9 +272,6 @@ func checkSubtree(t *testing.T, fake string, subtree implemented.Subtree) {
 
 func checkFields(t *testing.T, path string, of reflect.Type, f implemented.FieldSet) {
 	names := slices.Concat(f.Honoured, f.Data)
-	for name, other := range f.HonouredWith {
-		names = append(names, name, other)
-	}
 	for name := range f.DataUnless {
 		names = append(names, name)
 	}

@@ -117,9 +117,6 @@ func (g *gaps) inMapping(m map[string]any, parent place, f *FieldSet) {
 		if isUnset(value) || slices.Contains(f.Honoured, name) || slices.Contains(f.Data, name) {
 			continue
 		}
-		if other, needsOther := f.HonouredWith[name]; needsOther && !isUnset(m[other]) {
-			continue
-		}
 		at := parent.child(name)
 		if nested, inPart := f.Nested[name]; inPart {
 			visit(value, at, nil, func(m map[string]any, at place) { g.inMapping(m, at, &nested) })

@@ -45,8 +45,6 @@ type Subtree struct {
 type FieldSet struct {
 	// Honoured fields have the effect that they have on the real component.
 	Honoured []string
-	// HonouredWith maps each field that is honoured only beside another field of the same mapping to that other field.
-	HonouredWith map[string]string
 	// Data fields cause nothing that this component would show in the API: they concern only the inside of a container,
 	// for example, or another component.
 	Data []string

@@ -4,7 +4,7 @@ package guestfields
 
 import "github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 
-// Volumes holds the volumes that depend on no storage of the cluster, and hot-plugged claims. The fields of a DataVolume are
+// Volumes holds the volumes that depend on no storage of the cluster, and claims. The fields of a DataVolume are
 // examined one by one, so that a scenario which allows the DataVolume's name does not also allow hot-plugging.
 var Volumes = implemented.FieldSet{
 	Data: []string{
@@ -12,12 +12,8 @@ var Volumes = implemented.FieldSet{
 		"secret", "serviceAccount", "sysprep",
 	},
 	Nested: map[string]implemented.FieldSet{
-		"dataVolume": {},
-		"persistentVolumeClaim": {
-			Honoured:     []string{"hotpluggable"},
-			HonouredWith: map[string]string{"claimName": "hotpluggable"},
-			Data:         []string{"readOnly"},
-		},
+		"dataVolume":            {},
+		"persistentVolumeClaim": {Honoured: []string{"claimName", "hotpluggable", "readOnly"}},
 	},
 }
 

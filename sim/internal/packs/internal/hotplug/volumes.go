@@ -22,9 +22,9 @@ func (v VolumeClaims) Has(volume string) bool { return v[volume] != "" }
 // InSpec returns the hot-plugged volumes in the spec of a VMI, or in that of a VM's template.
 func InSpec(spec map[string]any) VolumeClaims {
 	volumes := VolumeClaims{}
-	for _, volume := range fakekit.Items(spec, "volumes") {
-		if source := fakekit.Map(volume, "persistentVolumeClaim"); fakekit.Bool(source, "hotpluggable") {
-			volumes[fakekit.String(volume, "name")] = fakekit.String(source, "claimName")
+	for _, volume := range facts.ClaimVolumes(spec) {
+		if volume.IsHotplugged {
+			volumes[volume.Name] = volume.Claim
 		}
 	}
 	return volumes

@@ -59,6 +59,7 @@ func New(h fakekit.Host, o Options) (*Controller, error) {
 		Pod:       c.podChanged,
 		Migration: func(ev fakekit.Event[facts.Migration]) { c.queue.Add(ev.Key) },
 		Node:      c.instances.NodeChanged,
+		Claim:     c.instances.ClaimChanged,
 	})
 }
 

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
-	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
@@ -69,7 +68,7 @@ func (v *Handler) start(vmi *facts.VMI) fakekit.Plan {
 			v.syncMigratable(content, vmi)
 		})}}
 	case d.cancel != nil:
-	case !allVolumes(vmi, hotplug.IsMounted): // the guest may boot from a hot-plugged volume
+	case !allVolumes(vmi, isAccessible): // the guest may boot from a hot-plugged volume
 	default:
 		v.define(vmi, d)
 	}

@@ -78,28 +78,38 @@ func freeDevice(statuses []kubevirtv1.VolumeStatus) string {
 	}
 }
 
-// allVolumes reports whether each hot-plugged volume in a VMI's spec has a status that satisfies a predicate.
-func allVolumes(vmi *facts.VMI, satisfies func(kubevirtv1.VolumeStatus) bool) bool {
-	for name := range hotplug.Wanted(vmi) {
-		if !slices.ContainsFunc(hotplug.Statuses(vmi), func(status kubevirtv1.VolumeStatus) bool { return status.Name == name && satisfies(status) }) {
+// allVolumes reports whether each volume with a claim in a VMI's spec has a status that satisfies a predicate.
+func allVolumes(vmi *facts.VMI, satisfies func(facts.ClaimVolume, kubevirtv1.VolumeStatus) bool) bool {
+	statuses := hotplug.Statuses(vmi)
+	for _, volume := range vmi.ClaimVolumes() {
+		var status kubevirtv1.VolumeStatus
+		if i := slices.IndexFunc(statuses, func(s kubevirtv1.VolumeStatus) bool { return s.Name == volume.Name }); i >= 0 {
+			status = statuses[i]
+		}
+		if !satisfies(volume, status) {
 			return false
 		}
 	}
 	return true
 }
 
-// syncMigratable forbids migrations while a hot-plugged volume cannot be attached to two nodes at once.
+// isAccessible reports whether the launcher has access to a volume.
+func isAccessible(volume facts.ClaimVolume, status kubevirtv1.VolumeStatus) bool {
+	return !volume.IsHotplugged || hotplug.IsMounted(status)
+}
+
+// syncMigratable forbids migrations while a claim cannot be attached to two nodes at once.
 func (v *Handler) syncMigratable(content map[string]any, vmi *facts.VMI) {
 	const reason = kubevirtv1.VirtualMachineInstanceReasonDisksNotMigratable
 	switch {
 	case !allVolumes(vmi, isShared):
-		fakekit.SetCondition(content, v.Gate.Wall(), conditionMigratable, "False", reason, "the claim of a hot-plugged volume is missing or is not ReadWriteMany")
+		fakekit.SetCondition(content, v.Gate.Wall(), conditionMigratable, "False", reason, "the claim of a volume is missing or is not ReadWriteMany")
 	case fakekit.String(fakekit.Condition(content, conditionMigratable), "reason") == reason:
 		fakekit.SetCondition(content, v.Gate.Wall(), conditionMigratable, "True", "", "")
 	}
 }
 
-func isShared(status kubevirtv1.VolumeStatus) bool {
+func isShared(_ facts.ClaimVolume, status kubevirtv1.VolumeStatus) bool {
 	claim := status.PersistentVolumeClaimInfo
 	return claim != nil && slices.Contains(claim.AccessModes, corev1.ReadWriteMany)
 }

@@ -44,6 +44,7 @@ type Cache struct {
 	Migrations *fakekit.View[facts.Migration]
 	Revisions  *fakekit.View[facts.Revision]
 	Nodes      *fakekit.View[corev1.Node]
+	Storage    Storage
 }
 
 // Handlers are the callbacks that run after the cache changes.
@@ -53,6 +54,8 @@ type Handlers struct {
 	Pod       func(fakekit.Event[facts.Pod])
 	Migration func(fakekit.Event[facts.Migration])
 	Node      func(fakekit.Event[corev1.Node])
+	// Claim gets the key of a claim that is not being deleted.
+	Claim func(key string)
 }
 
 const (
@@ -64,6 +67,7 @@ const (
 // Open starts the informers. It fails if the API server does not serve one of the kinds.
 func (c *Cache) Open(h Handlers) (err error) {
 	s := c.Fake
+	c.Storage = Storage{fake: s, handlers: h}
 	watch(s, &err, &c.Migrations, facts.KindMigration, "", facts.ReadMigration, h.Migration)
 	watch(s, &err, &c.VMIs, facts.KindVMI, "", facts.ReadVMI, h.VMI)
 	// The pod informer watches only pods with this label.

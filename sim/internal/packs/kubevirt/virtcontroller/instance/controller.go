@@ -22,9 +22,6 @@ type Controller struct {
 	// events expected after the controller's own writes.
 	pods, own fakekit.Expectations
 	lost      map[string]*lostNode
-	// claims is nil until a VMI has a hot-plugged volume. claimsErr says why the informer could not start.
-	claims    *fakekit.View[corev1.PersistentVolumeClaim]
-	claimsErr error
 }
 
 // New creates the controller. The cache's owner must pass events to the methods whose names end in
@@ -41,7 +38,7 @@ func New(c *cache.Cache) *Controller {
 // write.
 func (c *Controller) VMIChanged(ev fakekit.Event[facts.VMI]) {
 	delete(c.own, ev.Key)
-	c.watchClaims(ev.New)
+	c.watchStorage(ev.New)
 	c.queue.Add(ev.Key)
 }
 

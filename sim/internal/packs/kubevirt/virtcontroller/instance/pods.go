@@ -107,6 +107,9 @@ func (p *reconciliation) createPod() fakekit.Plan {
 	if p.pod != nil || !p.vmi.Unprocessed() || p.vmi.Annotation(facts.AnnotationReceiver) == "true" {
 		return p.finish(nil)
 	}
+	if failure := p.checkLauncherClaims(); failure != nil {
+		return p.finish(failure)
+	}
 	for _, m := range p.MigrationsOf(p.key) {
 		if !m.Final() {
 			return p.finish(&syncError{failedCreatePod, errMigrating})

@@ -26,7 +26,11 @@ func (p *reconciliation) writeStatus(failure *syncError) fakekit.Plan {
 		p.handedOff(content)
 	}
 	plan := fakekit.Plan{}
-	if failure != nil {
+	switch {
+	case failure == nil:
+	case failure.reason == claimNotFound: // the claim's event enqueues the VMI
+		fakekit.UpdateCondition(content, fakekit.NewCondition(p.now(), conditionPodScheduled, "False", "Unschedulable", failure.Error()))
+	default:
 		plan.Err = failure
 	}
 	if handled {

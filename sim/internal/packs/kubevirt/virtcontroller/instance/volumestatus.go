@@ -9,6 +9,7 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/hotplug"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
 // Reasons in the status of a volume.
@@ -18,17 +19,17 @@ const (
 	attachmentCreated = "SuccessfulCreate"
 )
 
-// syncVolumeStatus makes virt-controller's changes to the statuses of hot-plugged volumes (kubevirt.md#hot-plugged-volumes).
+// syncVolumeStatus makes virt-controller's changes to the statuses of the volumes with a claim (kubevirt.md#hot-plugged-volumes).
 func (p *reconciliation) syncVolumeStatus(content map[string]any) {
-	if !hotplug.IsUsedBy(p.vmi) {
+	if !hasClaims(p.vmi) {
 		return
 	}
-	wanted := hotplug.Wanted(p.vmi)
+	volumes := p.vmi.ClaimVolumes()
 	previous := map[string]kubevirtv1.VolumeStatus{}
 	var statuses []kubevirtv1.VolumeStatus
 	for _, status := range hotplug.Statuses(p.vmi) {
 		switch {
-		case wanted.Has(status.Name):
+		case slices.ContainsFunc(volumes, func(v facts.ClaimVolume) bool { return v.Name == status.Name }):
 			previous[status.Name] = status
 		case status.HotplugVolume == nil:
 			statuses = append(statuses, status)
@@ -38,20 +39,21 @@ func (p *reconciliation) syncVolumeStatus(content map[string]any) {
 			}
 		}
 	}
-	for name, claim := range wanted {
-		status := previous[name]
-		status.Name = name
-		statuses = append(statuses, p.statusOfWanted(status, p.claim(claim)))
+	for _, volume := range volumes {
+		status, claim := previous[volume.Name], p.claim(volume.Claim)
+		status.Name = volume.Name
+		describeClaim(&status, claim)
+		if volume.IsHotplugged {
+			status = p.statusOfWanted(status, claim)
+		}
+		statuses = append(statuses, status)
 	}
 	slices.SortFunc(statuses, func(a, b kubevirtv1.VolumeStatus) int { return cmp.Compare(a.Name, b.Name) })
 	hotplug.SetStatuses(content, p.vmi, statuses)
 }
 
-// statusOfWanted returns the next status of a volume in the VMI's spec. The claim is nil if it does not exist.
-func (p *reconciliation) statusOfWanted(status kubevirtv1.VolumeStatus, claim *corev1.PersistentVolumeClaim) kubevirtv1.VolumeStatus {
-	if status.HotplugVolume == nil {
-		status.HotplugVolume = &kubevirtv1.HotplugVolumeStatus{}
-	}
+// describeClaim tells virt-handler about a claim, which may be nil.
+func describeClaim(status *kubevirtv1.VolumeStatus, claim *corev1.PersistentVolumeClaim) {
 	if claim != nil {
 		status.PersistentVolumeClaimInfo = &kubevirtv1.PersistentVolumeClaimInfo{
 			ClaimName:   claim.Name,
@@ -60,6 +62,13 @@ func (p *reconciliation) statusOfWanted(status kubevirtv1.VolumeStatus, claim *c
 			Capacity:    claim.Status.Capacity,
 			Requests:    claim.Spec.Resources.Requests,
 		}
+	}
+}
+
+// statusOfWanted returns the next status of a hot-plugged volume in the VMI's spec. The claim is nil if it does not exist.
+func (p *reconciliation) statusOfWanted(status kubevirtv1.VolumeStatus, claim *corev1.PersistentVolumeClaim) kubevirtv1.VolumeStatus {
+	if status.HotplugVolume == nil {
+		status.HotplugVolume = &kubevirtv1.HotplugVolumeStatus{}
 	}
 	pod, _ := p.attachments()
 	if pod == nil {

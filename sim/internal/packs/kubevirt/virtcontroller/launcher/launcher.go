@@ -54,7 +54,16 @@ func Render(vmi *facts.VMI, container, image string) *Template {
 			t.Spec[field] = value
 		}
 	}
+	fakekit.SetList(t.Spec, claims(vmi), "volumes")
 	return t
+}
+
+// claims returns the pod's volumes. The scheduler and the kubelet need only those that have a claim.
+func claims(vmi *facts.VMI) (volumes []any) {
+	for _, v := range vmi.LauncherVolumes() {
+		volumes = append(volumes, map[string]any{"name": v.Name, "persistentVolumeClaim": map[string]any{"claimName": v.Claim, "readOnly": v.IsReadOnly}})
+	}
+	return volumes
 }
 
 // Prefix returns the name prefix of a VMI's launcher pods.

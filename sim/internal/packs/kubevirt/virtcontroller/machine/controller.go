@@ -31,7 +31,10 @@ func New(c *cache.Cache) *Controller {
 }
 
 // VMChanged handles a VM event.
-func (c *Controller) VMChanged(ev fakekit.Event[facts.VM]) { c.queue.Add(ev.Key) }
+func (c *Controller) VMChanged(ev fakekit.Event[facts.VM]) {
+	c.watchStorage(ev.New)
+	c.queue.Add(ev.Key)
+}
 
 // VMIChanged handles a VMI event. A VMI with a deletionTimestamp counts as deleted
 // (kubevirt.md#expectations). A VMI whose VM is not in the cache enqueues nothing, because the VM's

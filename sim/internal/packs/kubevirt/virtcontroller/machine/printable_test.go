@@ -36,6 +36,7 @@ func TestPrintable(t *testing.T) {
 		{"row 8: unschedulable", view{vmi: vmi("", "phase: Scheduling, "+unschedulable)}, "ErrorUnschedulable"},
 		{"row 8: also after it failed", view{failures: 1, strategy: "Always", vmi: vmi("", "phase: Failed, "+unschedulable)}, "ErrorUnschedulable"},
 		{"row 8: for another reason", view{vmi: vmi("", `phase: Scheduling, conditions: [{type: PodScheduled, status: "False", reason: SchedulerError}]`)}, "Starting"},
+		{"row 10: an unbound claim", view{awaitsBinding: true, vmi: vmi("", "phase: Scheduling")}, "WaitingForVolumeBinding"},
 		{"row 11: image", view{vmi: vmi("", `phase: Scheduling, conditions: [{type: Synchronized, status: "False", reason: ErrImagePull}]`)}, "ErrImagePull"},
 		{"row 12: image, again", view{vmi: vmi("", `phase: Scheduling, conditions: [{type: Synchronized, status: "False", reason: ImagePullBackOff}]`)}, "ImagePullBackOff"},
 		{"row 13: creation expected", view{creating: true, failures: 1, strategy: "Always"}, "Starting"},

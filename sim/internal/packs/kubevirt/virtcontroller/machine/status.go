@@ -144,6 +144,7 @@ type view struct {
 	vmi                *facts.VMI // the VM's VMI; nil if there is none
 	creating, stopping bool       // a creation or deletion of the VMI is expected
 	failures           int64      // consecutive failed starts
+	awaitsBinding      bool       // the VM should run, and has an unbound claim
 }
 
 func (p *reconciliation) printableStatus() string {
@@ -152,6 +153,7 @@ func (p *reconciliation) printableStatus() string {
 	return printable(&view{
 		deleting: p.vm.Deleting, strategy: strategy, vmi: p.vmi, failures: failures,
 		creating: p.expected.Creating(p.key), stopping: p.expected.Deleting(p.key),
+		awaitsBinding: p.awaitsBinding(strategy),
 	})
 }
 
@@ -161,8 +163,7 @@ type row struct {
 	applies func(v *view) bool
 }
 
-// rows lists the statuses in order; the first that applies wins. It omits DataVolumeError,
-// Provisioning and WaitingForVolumeBinding, because only hot-plugged volumes are modelled.
+// rows lists the statuses in order; the first that applies wins.
 var rows = []row{
 	{"Terminating", func(v *view) bool { return v.deleting }},
 	{"Stopping", func(v *view) bool { return v.vmi != nil && !v.vmi.Final() && (v.vmi.Deleting || v.stopping) }},
@@ -171,6 +172,7 @@ var rows = []row{
 	{"Running", func(v *view) bool { return v.in(facts.PhaseRunning) }},
 	{"ErrorPvcNotFound", func(v *view) bool { return v.unsynchronized("FailedPvcNotFound") }},
 	{"ErrorUnschedulable", func(v *view) bool { return v.isFalse("PodScheduled", "Unschedulable") }},
+	{"WaitingForVolumeBinding", func(v *view) bool { return v.awaitsBinding }},
 	{"ErrImagePull", func(v *view) bool { return v.unsynchronized("ErrImagePull") }},
 	{"ImagePullBackOff", func(v *view) bool { return v.unsynchronized("ImagePullBackOff") }},
 	{"Starting", func(v *view) bool {
