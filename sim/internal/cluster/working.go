@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubenode"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/volumes"
 )
 
 // Working describes a complete working cluster. It returns the names of its fakes and programs, and
@@ -15,11 +16,7 @@ func Working() (fakes []string, objects []map[string]any) {
 		zone := map[string]string{corev1.LabelTopologyZone: "zone-" + letter}
 		objects = append(objects, kubenode.New("node-"+letter, kubenode.Address(i+1), kubenode.DefaultCapacity, zone))
 	}
-	objects = append(objects, map[string]any{
-		"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",
-		"metadata":    map[string]any{"name": "standard", "annotations": map[string]any{"storageclass.kubernetes.io/is-default-class": "true"}},
-		"provisioner": "volumes.example", "allowVolumeExpansion": true,
-	})
+	objects = append(objects, volumes.DefaultClass())
 	// Omit the workloads fake: this cluster has the real controllers, which create pods.
 	return slices.DeleteFunc(Names(Fakes()), func(name string) bool { return name == workloadsFake.Name }), objects
 }

@@ -73,14 +73,13 @@ func loadFile(t *testing.T, path string) *run.LoadedScenario {
 	return all[0]
 }
 
-func TestDataVolumeIsReported(t *testing.T) {
-	const volume = "data-volume.yaml:21: VirtualMachine default/vm: the fake virt-controller does not implement spec.template.spec.volumes[0].dataVolume."
+func TestClonedDataVolumeIsReported(t *testing.T) {
 	s := loadFile(t, "testdata/ignored/data-volume.yaml")
-	wantWarnings(t, ignoredIn(t, s, waits), volume+"hotpluggable,", volume+"name,")
+	wantWarnings(t, ignoredIn(t, s, waits), "data-volume.yaml:18: VirtualMachine default/vm: the fake cdi does not implement spec.dataVolumeTemplates[0].spec.source.pvc,")
 
 	ofGenerated := simulator.IgnoredInputs(runProgram(t, s, waits), false)
 	wantWarnings(t, ofGenerated)
-	wantLines(t, strings.Join(ofGenerated.Notes, "\n"), "volumes.dataVolume.hotpluggable of the kind VirtualMachine, which the scenario uses")
+	wantLines(t, strings.Join(ofGenerated.Notes, "\n"), "dataVolumeTemplates.spec.source.pvc of the kind VirtualMachine, which the scenario uses")
 }
 
 func TestRowThatMissesTheDatabaseIsReported(t *testing.T) {
@@ -107,8 +106,8 @@ func TestIgnoredFields(t *testing.T) {
 		vm        = "{apiVersion: kubevirt.io/v1, kind: VirtualMachine, metadata: {namespace: default, name: a, annotations: {%s}}, spec: {runStrategy: Halted, template: {spec: {%s}}}}"
 		guest     = "domain: {devices: {disks: [{name: a}]}, memory: {guest: 1Gi}}, "
 		claim     = guest + "volumes: [{name: a, persistentVolumeClaim: {claimName: a, hotpluggable: %v}}]"
-		imported  = guest + "volumes: [{name: a, dataVolume: {name: a, hotpluggable: %v}}]"
-		allowName = "vmreplay/allow-ignored: 'spec.other, spec.template.spec.volumes.dataVolume.name'"
+		ofHost    = guest + "volumes: [{name: a, hostDisk: {path: /a, type: Disk}}%s]"
+		allowName = "vmreplay/allow-ignored: 'spec.other, spec.template.spec.volumes.hostDisk'"
 		preferred = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {}}]}}"
 		kubevirt  = "[virt-controller, virt-handler]"
 	)
@@ -136,8 +135,8 @@ func TestIgnoredFields(t *testing.T) {
 			want:   []string{"the fake volumes does not implement spec.dataSource"}},
 		"a hot-plugged claim": {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, true))},
 		"any other claim":     {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, false))},
-		"an allowed field":    {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(imported, false))},
-		"its unallowed field": {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(imported, true)), want: []string{"hotpluggable"}},
+		"an allowed field":    {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(ofHost, ""))},
+		"another field":       {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(ofHost, ", {name: b, ephemeral: {persistentVolumeClaim: {claimName: b}}}")), want: []string{"ephemeral"}},
 		"a request in the status": {fakes: kubevirt, object: fmt.Sprintf(vm, "", guest),
 			patch: "subresource: status, merge: {status: {memoryDumpRequest: {claimName: a, phase: Associating}}}",
 			want:  []string{"test.yaml:9: VirtualMachine default/a: the fake virt-controller does not implement status.memoryDumpRequest"}},

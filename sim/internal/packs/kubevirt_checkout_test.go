@@ -58,8 +58,8 @@ func TestKindsOfAKubeVirtCheckoutComeFromItsSource(t *testing.T) {
 	if !strings.Contains(specs["virtualmachines.kubevirt.io"], status) || strings.Contains(specs["virtualmachineinstances.kubevirt.io"], status) {
 		t.Errorf("want a status subresource for VMs and none for VMIs, got %v", specs)
 	}
-	if len(specs) != 5 || o.Pod.Namespace != "kubevirt" || len(o.Missing) > 0 {
-		t.Errorf("want 5 CRDs, the namespace kubevirt and nothing missing, got %d, %q and %q", len(specs), o.Pod.Namespace, o.Missing)
+	if len(specs) != 10 || o.Pod.Namespace != "kubevirt" || len(o.Missing) > 0 {
+		t.Errorf("want 5 CRDs of the checkout and 5 of CDI, the namespace kubevirt and nothing missing, got %d, %q and %q", len(specs), o.Pod.Namespace, o.Missing)
 	}
 }
 

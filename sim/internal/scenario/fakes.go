@@ -80,10 +80,10 @@ func (d *document) without(parts []syntax.Name, out syntax.Name) []syntax.Name {
 	return left
 }
 
-// defaultObjects returns the default objects of a working cluster, except for kinds of which the
+// defaultObjects returns the default objects of a working cluster or of a fake, except for kinds of which the
 // scenario has its own objects.
-func (d *document) defaultObjects(own []Object, pos Pos) (all []Object) {
-	for _, content := range d.Catalog.Cluster.Objects {
+func (d *document) defaultObjects(defaults []map[string]any, own []Object, pos Pos) (all []Object) {
+	for _, content := range defaults {
 		has := func(o Object) bool { return o.Content["kind"] == content["kind"] }
 		if slices.ContainsFunc(own, has) {
 			continue

@@ -70,7 +70,7 @@ func (d *document) given(g *Given) syntax.Field {
   fakes: cluster
   settings:
     scheduler.latency: 5s`)
-	return f.Then(func(*yaml.Node) {
+	return f.Then(func(n *yaml.Node) {
 		for i, name := range fixtures {
 			name = d.load.currentFixture(name)
 			g.Fixtures[i] = name.Text
@@ -79,7 +79,10 @@ func (d *document) given(g *Given) syntax.Field {
 		g.Objects = append(g.Objects, own...)
 		g.Objects = append(d.installedObjects(g.Objects, omitted), g.Objects...)
 		if works != nil {
-			g.Objects = append(d.defaultObjects(g.Objects, *works), g.Objects...)
+			g.Objects = append(d.defaultObjects(d.Catalog.Cluster.Objects, g.Objects, *works), g.Objects...)
+		}
+		for _, fake := range g.Fakes {
+			g.Objects = append(d.defaultObjects(d.Catalog.Defaults[fake], g.Objects, d.Pos(n)), g.Objects...)
 		}
 		d.objectsAreUnique(g.Objects)
 		d.FrontEnds = g.FrontEnds()

@@ -24,6 +24,8 @@ type Definition struct {
 	// Brings lists the fakes that this one depends on. Naming this fake in a scenario starts them
 	// too.
 	Brings []string
+	// Defaults are objects that the fake needs. A scenario that has objects of the same kind replaces them.
+	Defaults []map[string]any
 	// Logs has an example of each line that the fake logs in place of the real component.
 	Logs []string
 	// Settings lists what a scenario can configure.

@@ -27,6 +27,15 @@ var Fake = fakekit.Define(
 	fakekit.Definition{Name: "volumes", Process: provisioner, Stage: fakekit.ControlPlane, Brings: []string{"persistentvolume-binder-controller"}},
 	options{Latency: latency.Volume}, newDriver)
 
+// DefaultClass returns the default StorageClass of a working cluster.
+func DefaultClass() map[string]any {
+	return map[string]any{
+		"apiVersion": "storage.k8s.io/v1", "kind": fakekit.KindClass,
+		"metadata":    map[string]any{"name": "standard", "annotations": map[string]any{"storageclass.kubernetes.io/is-default-class": "true"}},
+		"provisioner": "volumes.example", "allowVolumeExpansion": true,
+	}
+}
+
 type driver struct {
 	*fakekit.Fake
 	claims  *fakekit.View[corev1.PersistentVolumeClaim]

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/cdi"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/virtcontroller"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/virthandler"
@@ -17,9 +18,9 @@ import (
 func Pack() simulator.Pack {
 	return simulator.Pack{
 		Name:     "kubevirt",
-		Kinds:    facts.Kinds(),
+		Kinds:    append(facts.Kinds(), cdi.Resource()),
 		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
-		Fakes:    []fakekit.Definition{virtcontroller.Fake, virthandler.Fake},
+		Fakes:    []fakekit.Definition{virtcontroller.Fake, virthandler.Fake, cdi.Fake},
 		Protects: protects,
 		Refuses:  refuses,
 

@@ -75,7 +75,7 @@ const (
 	thePort      = "vm.default"
 )
 
-var kinds = append(facts.Kinds(), northbound.Resource())
+var kinds = append(kubevirt.Pack().Kinds, northbound.Resource())
 
 // startAll starts all fake components of a cluster with KubeVirt and OVN.
 func startAll(host fakekit.Host, settings map[string]string) (*cluster.Cluster, error) {

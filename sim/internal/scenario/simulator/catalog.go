@@ -24,6 +24,7 @@ func (s *simulator) newCatalog() scenario.Catalog {
 		Settings:    map[string]func(string) error{},
 		Processes:   map[string]string{},
 		Brings:      map[string][]string{},
+		Defaults:    map[string][]map[string]any{},
 	}
 	free := s.unambiguousFuncs()
 	for i, p := range s.packs {
@@ -43,6 +44,7 @@ func (s *simulator) newCatalog() scenario.Catalog {
 	for _, d := range s.fakes {
 		c.Fakes = append(c.Fakes, d.Name)
 		c.Processes[d.Name], c.Brings[d.Name] = d.Process, d.Brings
+		c.Defaults[d.Name] = d.Defaults
 		if d.Crashes() {
 			c.Killable = append(c.Killable, d.Process)
 		}

@@ -22,6 +22,8 @@ type Catalog struct {
 	Processes map[string]string
 	// Brings maps a simulated component to the other components that it requires.
 	Brings map[string][]string
+	// Defaults maps a simulated component to the default objects that it needs, as in Cluster.
+	Defaults map[string][]map[string]any
 	// Killable lists the processes of simulated components that can crash and restart.
 	Killable []string
 	Settings map[string]func(value string) error // the validator for each key

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 )
 
@@ -140,6 +141,9 @@ func scenarioKinds() realtime.Kinds {
 	builtinKinds := []string{"Pod", "Node", "ControllerRevision", "PodDisruptionBudget", "Lease", "PersistentVolume", "PersistentVolumeClaim"}
 	k := realtime.Kinds{}
 	for _, r := range packs.Simulator().Resources() {
+		if r.Kind == facts.KindDataVolume { // no built-in scenario has one, so the real server gets no CRD for it
+			continue
+		}
 		builtin := slices.Contains(builtinKinds, r.Kind)
 		if builtin || r.Internal || strings.Contains(r.Group, ".") && !strings.HasSuffix(r.Group, ".k8s.io") {
 			k[cmp.Or(r.Key, r.Kind)] = r

@@ -1,13 +1,13 @@
 package deckhousecheckout
 
-import _ "embed" // for the CRDs
+import (
+	_ "embed" // for the CRD
 
-var (
-	//go:embed cdi.yaml.txt
-	cdiCRDs string
-	//go:embed snapshotclasses.yaml.txt
-	snapshotClassCRD string
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/cdi"
 )
+
+//go:embed snapshotclasses.yaml.txt
+var snapshotClassCRD string
 
 // A storage describes what a checkout's controller needs from the cluster to provision a disk.
 type storage struct {
@@ -26,7 +26,7 @@ const sharedVolumes = "{claimPropertySets: [{accessModes: [ReadWriteMany], volum
 
 // cdiStorage is for a controller that reads the StorageProfiles of CDI, KubeVirt's Containerized Data Importer.
 var cdiStorage = storage{
-	crds:           cdiCRDs,
+	crds:           cdi.CRDs,
 	storageProfile: "{apiVersion: cdi.kubevirt.io/v1beta1, kind: StorageProfile, metadata: {name: shared}, status: " + sharedVolumes + "}",
 }
 

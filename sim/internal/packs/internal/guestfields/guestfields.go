@@ -4,17 +4,13 @@ package guestfields
 
 import "github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 
-// Volumes holds the volumes that depend on no storage of the cluster, and claims. The fields of a DataVolume are
-// examined one by one, so that a scenario which allows the DataVolume's name does not also allow hot-plugging.
+// Volumes holds claims, DataVolumes, and the volumes that depend on no storage of the cluster.
 var Volumes = implemented.FieldSet{
 	Data: []string{
 		"cloudInitConfigDrive", "cloudInitNoCloud", "configMap", "containerDisk", "downwardAPI", "downwardMetrics", "emptyDisk", "name",
 		"secret", "serviceAccount", "sysprep",
 	},
-	Nested: map[string]implemented.FieldSet{
-		"dataVolume":            {},
-		"persistentVolumeClaim": {Honoured: []string{"claimName", "hotpluggable", "readOnly"}},
-	},
+	Honoured: []string{"dataVolume", "persistentVolumeClaim"},
 }
 
 // Devices holds the devices that QEMU emulates.

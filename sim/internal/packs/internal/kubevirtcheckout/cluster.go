@@ -7,14 +7,15 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/cdi"
 )
 
 //go:embed cluster.yaml.txt
 var clusterTemplate string
 
-// cluster returns a manifest with the objects that the checkout in dir needs in order to run.
+// cluster returns a manifest with the objects and the foreign kinds that the checkout in dir needs in order to run.
 func cluster(dir string) string {
-	return strings.Replace(clusterTemplate, "VMI_FINALIZER", strconv.Quote(vmiFinalizer(dir)), 1)
+	return cdi.CRDs + "---\n" + strings.Replace(clusterTemplate, "VMI_FINALIZER", strconv.Quote(vmiFinalizer(dir)), 1)
 }
 
 // vmiFinalizer returns the finalizer that the checkout's virt-api gives to a new VMI. Its name has changed after v1.6: an

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
@@ -8,7 +9,9 @@ import (
 
 // A ClaimVolume is a volume of a guest that a PersistentVolumeClaim backs.
 type ClaimVolume struct {
-	Name, Claim  string
+	Name, Claim string
+	// IsDataVolume is set if the volume names a DataVolume, whose claim has the same name.
+	IsDataVolume bool
 	IsHotplugged bool
 	IsReadOnly   bool
 }
@@ -16,13 +19,17 @@ type ClaimVolume struct {
 // ClaimVolumes returns the volumes with a claim in the spec of a VMI, or in that of a VM's template.
 func ClaimVolumes(spec map[string]any) (all []ClaimVolume) {
 	for _, volume := range fakekit.Items(spec, "volumes") {
-		v := ClaimVolume{Name: fakekit.String(volume, "name")}
-		if source := fakekit.Map(volume, "persistentVolumeClaim"); source != nil {
-			v.Claim = fakekit.String(source, "claimName")
-			v.IsHotplugged = fakekit.Bool(source, "hotpluggable")
-			v.IsReadOnly = fakekit.Bool(source, "readOnly")
-			all = append(all, v)
+		claim, dataVolume := fakekit.Map(volume, "persistentVolumeClaim"), fakekit.Map(volume, "dataVolume")
+		if claim == nil && dataVolume == nil {
+			continue
 		}
+		all = append(all, ClaimVolume{
+			Name:         fakekit.String(volume, "name"),
+			Claim:        cmp.Or(fakekit.String(claim, "claimName"), fakekit.String(dataVolume, "name")),
+			IsDataVolume: dataVolume != nil,
+			IsHotplugged: fakekit.Bool(claim, "hotpluggable") || fakekit.Bool(dataVolume, "hotpluggable"),
+			IsReadOnly:   fakekit.Bool(claim, "readOnly"),
+		})
 	}
 	return all
 }

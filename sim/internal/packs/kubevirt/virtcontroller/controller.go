@@ -54,12 +54,13 @@ func New(h fakekit.Host, o Options) (*Controller, error) {
 	c.instances = instance.New(c.Cache)
 	c.machines = machine.New(c.Cache)
 	return c, c.Open(cache.Handlers{
-		VM:        c.machines.VMChanged,
-		VMI:       c.instanceChanged,
-		Pod:       c.podChanged,
-		Migration: func(ev fakekit.Event[facts.Migration]) { c.queue.Add(ev.Key) },
-		Node:      c.instances.NodeChanged,
-		Claim:     c.instances.ClaimChanged,
+		VM:         c.machines.VMChanged,
+		VMI:        c.instanceChanged,
+		Pod:        c.podChanged,
+		Migration:  func(ev fakekit.Event[facts.Migration]) { c.queue.Add(ev.Key) },
+		Node:       c.instances.NodeChanged,
+		Claim:      c.instances.ClaimChanged,
+		DataVolume: c.dataVolumeChanged,
 	})
 }
 
@@ -69,6 +70,11 @@ func (c *Controller) instanceChanged(ev fakekit.Event[facts.VMI]) {
 	for _, m := range c.MigrationsOf(ev.Key) {
 		c.queue.Add(m.Key())
 	}
+}
+
+func (c *Controller) dataVolumeChanged(ev fakekit.Event[facts.DataVolume]) {
+	c.instances.ClaimChanged(ev.Key)
+	c.machines.DataVolumeChanged(ev.Key)
 }
 
 func (c *Controller) podChanged(ev fakekit.Event[facts.Pod]) {

@@ -13,7 +13,7 @@ import (
 
 var _ = implemented.ByFake(Fake.Name,
 	implemented.Subtree{Kind: facts.KindVM, At: "spec", Fields: implemented.FieldSet{
-		Honoured: []string{"running", "template"},
+		Honoured: []string{"dataVolumeTemplates", "running", "template"},
 		Values: map[string][]string{"runStrategy": {
 			facts.RunAlways, facts.RunHalted, facts.RunManual, facts.RunOnce, facts.RunRerunOnFailure, facts.RunWaitAsReceiver,
 		}},
@@ -52,7 +52,7 @@ var machineStatusFields = implemented.FieldSet{
 var volumeRequestFields = implemented.FieldSet{Nested: map[string]implemented.FieldSet{
 	"addVolumeOptions": {
 		Honoured: []string{"disk", "name"},
-		Nested:   map[string]implemented.FieldSet{"volumeSource": {Honoured: []string{"persistentVolumeClaim"}}},
+		Nested:   map[string]implemented.FieldSet{"volumeSource": {Honoured: []string{"dataVolume", "persistentVolumeClaim"}}},
 	},
 	"removeVolumeOptions": {Honoured: []string{"name"}},
 }}

@@ -1,10 +1,10 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: data-volume}
-description: A VM with a hot-plugged DataVolume is migrated. The migration must succeed.
+description: A VM with a cloned, hot-plugged DataVolume is migrated. The migration must succeed.
 given:
   fixtures: [ovn/two-nodes]
-  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, cdi]
   settings: {kubevirt.flavour: stock}
 controllers: [{name: operator, type: kube-ovn}]
 timeline:
@@ -15,6 +15,7 @@ timeline:
       metadata: {namespace: default, name: vm}
       spec:
         runStrategy: Always
+        dataVolumeTemplates: [{metadata: {name: extra}, spec: {source: {pvc: {namespace: default, name: golden}}, storage: {resources: {requests: {storage: 1Gi}}}}}]
         template:
           spec:
             domain: {devices: {disks: [{name: extra, disk: {bus: scsi}}]}, resources: {requests: {memory: 1Gi}}}

@@ -49,11 +49,12 @@ type Cache struct {
 
 // Handlers are the callbacks that run after the cache changes.
 type Handlers struct {
-	VM        func(fakekit.Event[facts.VM])
-	VMI       func(fakekit.Event[facts.VMI])
-	Pod       func(fakekit.Event[facts.Pod])
-	Migration func(fakekit.Event[facts.Migration])
-	Node      func(fakekit.Event[corev1.Node])
+	VM         func(fakekit.Event[facts.VM])
+	VMI        func(fakekit.Event[facts.VMI])
+	Pod        func(fakekit.Event[facts.Pod])
+	Migration  func(fakekit.Event[facts.Migration])
+	Node       func(fakekit.Event[corev1.Node])
+	DataVolume func(fakekit.Event[facts.DataVolume])
 	// Claim gets the key of a claim that is not being deleted.
 	Claim func(key string)
 }

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
@@ -48,7 +49,29 @@ func (p *reconciliation) checkLauncherClaims() *syncError {
 	return nil
 }
 
-// checkClaims fails if a hot-plugged claim does not exist. A claim need not be bound, because it may wait for its first pod.
+// awaitsImport reports whether a claim of the launcher is still being filled.
+func (p *reconciliation) awaitsImport() bool {
+	return slices.ContainsFunc(p.vmi.LauncherVolumes(), func(v facts.ClaimVolume) bool { return p.Storage.AwaitsImport(p.vmi.Sibling(v.Claim)) })
+}
+
+// syncDataVolumesReady sets the condition DataVolumesReady of a VMI that uses a DataVolume.
+func (p *reconciliation) syncDataVolumesReady(content map[string]any) {
+	var phases []string
+	for _, volume := range p.vmi.ClaimVolumes() {
+		if dv := p.Storage.DataVolume(p.vmi.Sibling(volume.Claim)); dv != nil {
+			phases = append(phases, dv.Phase)
+		}
+	}
+	const condition = "DataVolumesReady"
+	switch {
+	case slices.ContainsFunc(phases, func(phase string) bool { return phase != facts.PhaseSucceeded }):
+		fakekit.UpdateCondition(content, fakekit.NewCondition(p.now(), condition, "False", "NotAllDVsReady", "Not all of the VMI's DVs are ready"))
+	case len(phases) > 0:
+		fakekit.UpdateCondition(content, fakekit.NewCondition(p.now(), condition, "True", "AllDVsReady", "All of the VMI's DVs are bound and ready"))
+	}
+}
+
+// checkClaims fails if a hot-plugged claim does not exist, or is still being filled. A claim need not be bound, because it may wait for its first pod.
 func (p *reconciliation) checkClaims(volumes hotplug.VolumeClaims) error {
 	if p.Storage.Err != nil {
 		return fmt.Errorf("watching storage: %w", p.Storage.Err)
@@ -56,6 +79,9 @@ func (p *reconciliation) checkClaims(volumes hotplug.VolumeClaims) error {
 	for _, name := range slices.Sorted(maps.Keys(volumes)) {
 		if p.claim(volumes[name]) == nil {
 			return fmt.Errorf("the claim %s of the hot-plugged volume %s does not exist", p.vmi.Sibling(volumes[name]), name)
+		}
+		if p.Storage.AwaitsImport(p.vmi.Sibling(volumes[name])) {
+			return fmt.Errorf("the DataVolume %s of the hot-plugged volume %s is not ready", p.vmi.Sibling(volumes[name]), name)
 		}
 	}
 	return nil

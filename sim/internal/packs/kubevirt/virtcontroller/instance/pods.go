@@ -107,7 +107,7 @@ func (p *reconciliation) createPod() fakekit.Plan {
 	if p.pod != nil || !p.vmi.Unprocessed() || p.vmi.Annotation(facts.AnnotationReceiver) == "true" {
 		return p.finish(nil)
 	}
-	if failure := p.checkLauncherClaims(); failure != nil {
+	if failure := p.checkLauncherClaims(); failure != nil || p.awaitsImport() {
 		return p.finish(failure)
 	}
 	for _, m := range p.MigrationsOf(p.key) {

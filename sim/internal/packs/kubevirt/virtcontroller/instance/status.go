@@ -12,6 +12,7 @@ func (p *reconciliation) writeStatus(failure *syncError) fakekit.Plan {
 	content := fakekit.Edit(p.vmi.Content())
 	p.setActivePods(content)
 	p.syncReady(content)
+	p.syncDataVolumesReady(content)
 	handled := p.vmi.Phase == facts.PhaseScheduled || p.vmi.Phase == facts.PhaseRunning
 	switch {
 	case p.vmi.Unprocessed():

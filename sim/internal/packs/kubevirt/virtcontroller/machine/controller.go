@@ -203,7 +203,7 @@ func (p *reconciliation) runStrategy() fakekit.Plan {
 	if err != nil {
 		return fakekit.Plan{Err: fmt.Errorf("fetching the run strategy: %w", err)}
 	}
-	return p.syncRunStrategy(strategy)
+	return p.syncDataVolumes(strategy)
 }
 
 // afterRunStrategy is the second half of the sync. It proceeds only if the cache already reflects

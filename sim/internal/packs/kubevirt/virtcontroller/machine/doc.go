@@ -6,7 +6,7 @@
 // them in KubeVirt's order, because races depend on that order: each write is scheduled separately,
 // and each step sees the result of the previous one.
 //
-// It does not model DataVolumes, instance types, hot-plugged interfaces, memory dumps,
+// It does not model instance types, hot-plugged interfaces, memory dumps,
 // the firmware UUID, or adopting the generation of VMIs that predate the controller.
 //
 // It depends on packages fakekit, facts, hotplug, cache and launcher.

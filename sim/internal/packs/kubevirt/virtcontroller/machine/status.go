@@ -145,6 +145,8 @@ type view struct {
 	creating, stopping bool       // a creation or deletion of the VMI is expected
 	failures           int64      // consecutive failed starts
 	awaitsBinding      bool       // the VM should run, and has an unbound claim
+	isImporting        bool       // a DataVolume allows no pod yet
+	hasImportError     bool
 }
 
 func (p *reconciliation) printableStatus() string {
@@ -153,7 +155,9 @@ func (p *reconciliation) printableStatus() string {
 	return printable(&view{
 		deleting: p.vm.Deleting, strategy: strategy, vmi: p.vmi, failures: failures,
 		creating: p.expected.Creating(p.key), stopping: p.expected.Deleting(p.key),
-		awaitsBinding: p.awaitsBinding(strategy),
+		awaitsBinding:  p.awaitsBinding(strategy),
+		isImporting:    p.hasDataVolume(func(dv *facts.DataVolume) bool { return !dv.AllowsPod() }),
+		hasImportError: p.hasDataVolume((*facts.DataVolume).HasError),
 	})
 }
 
@@ -171,7 +175,9 @@ var rows = []row{
 	{"Paused", func(v *view) bool { return v.in(facts.PhaseRunning) && v.vmi.Has("Paused", "True") }},
 	{"Running", func(v *view) bool { return v.in(facts.PhaseRunning) }},
 	{"ErrorPvcNotFound", func(v *view) bool { return v.unsynchronized("FailedPvcNotFound") }},
+	{"DataVolumeError", func(v *view) bool { return v.hasImportError }},
 	{"ErrorUnschedulable", func(v *view) bool { return v.isFalse("PodScheduled", "Unschedulable") }},
+	{"Provisioning", func(v *view) bool { return v.isImporting }},
 	{"WaitingForVolumeBinding", func(v *view) bool { return v.awaitsBinding }},
 	{"ErrImagePull", func(v *view) bool { return v.unsynchronized("ErrImagePull") }},
 	{"ImagePullBackOff", func(v *view) bool { return v.unsynchronized("ImagePullBackOff") }},

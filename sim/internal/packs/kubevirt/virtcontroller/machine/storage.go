@@ -11,8 +11,15 @@ import (
 
 // watchStorage starts the informers that a VM needs. The VM may be nil.
 func (c *Controller) watchStorage(vm *facts.VM) {
-	if vm != nil && len(vm.ClaimVolumes()) > 0 {
+	if vm == nil {
+		return
+	}
+	volumes := vm.ClaimVolumes()
+	if len(volumes) > 0 {
 		c.Storage.WatchClaims()
+	}
+	if len(dataVolumeTemplates(vm)) > 0 || slices.ContainsFunc(volumes, func(v facts.ClaimVolume) bool { return v.IsDataVolume }) {
+		c.Storage.WatchDataVolumes()
 	}
 }
 
