@@ -67,6 +67,9 @@ func (to *route) ref() engine.Ref {
 func (s *Server) Describe(r *engine.Request) engine.RequestInfo {
 	to := s.route(r)
 	if to.Res == nil {
+		if a := to.action(); a != nil {
+			return engine.RequestInfo{Verb: to.Info.Verb, Kind: a.Kind, Namespace: to.Info.Namespace, Name: to.Info.Name, Subresource: to.Info.Subresource}
+		}
 		return engine.RequestInfo{Verb: strings.ToLower(r.Method)}
 	}
 	info := engine.RequestInfo{Verb: to.Info.Verb, Kind: to.Res.RefKind, Namespace: to.namespace, Name: to.name, Subresource: to.subresource}

@@ -68,6 +68,9 @@ func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
 // serveLocal serves an authorized request that belongs to no aggregated server.
 func (s *Server) serveLocal(to *route, r *engine.Request) (*engine.Response, error) {
 	if to.Res == nil {
+		if a := to.action(); a != nil {
+			return a.serve(to, r)
+		}
 		return s.serveOther(to, r)
 	}
 	if !to.Res.HasSubresource(to.subresource) {

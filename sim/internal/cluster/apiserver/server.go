@@ -51,6 +51,8 @@ type Options struct {
 	RBAC *RBAC
 	// Webhooks calls the cluster's webhooks. If it is nil, all webhooks are skipped.
 	Webhooks Webhooks
+	// Actions are served in addition to Resources.
+	Actions []ActionResource
 	// Exec returns the result of a command in a container. If Exec is nil or returns nil, the
 	// request fails.
 	Exec func(pod map[string]any, command []string) any
@@ -80,6 +82,7 @@ type Server struct {
 	protobuf       bool
 	initialCatalog *catalog.KindCatalog // the catalog at creation if Options.Cluster is set, otherwise nil
 	webhooks       Webhooks
+	actions        []ActionResource
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
 	waits          conversionWaits
@@ -124,6 +127,7 @@ func newServer(o Options, c *catalog.KindCatalog) *Server {
 		version:  1,
 		identity: identity.NameGenerator{Seed: o.Seed},
 		webhooks: o.Webhooks,
+		actions:  o.Actions,
 		exec:     o.Exec,
 		log:      o.Log,
 		protobuf: o.Protobuf,

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/cdi"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/virtapi"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/virtcontroller"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/virthandler"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
@@ -21,6 +22,7 @@ func Pack() simulator.Pack {
 		Kinds:    append(facts.Kinds(), cdi.Resource()),
 		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
 		Fakes:    []fakekit.Definition{virtcontroller.Fake, virthandler.Fake, cdi.Fake},
+		Actions:  virtapi.Resources(),
 		Protects: protects,
 		Refuses:  refuses,
 

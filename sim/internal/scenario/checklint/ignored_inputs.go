@@ -62,6 +62,9 @@ func scenarioInputs(r *run.Result) (all []input) {
 		case *event.Delete:
 			in = input{ObjectWrite: implemented.ObjectWrite{Kind: do.Kind}, key: do.Name, event: e.Pos}
 		default:
+			if e.Point().Verb == "update" { // the action of a pack, of which only the run shows what it writes
+				all = append(all, changedBy(e.Pos, changesOfEvent(r, i))...)
+			}
 			continue
 		}
 		for _, c := range changesOfEvent(r, i) {
@@ -69,6 +72,17 @@ func scenarioInputs(r *run.Result) (all []input) {
 				in.addChange(c)
 			}
 		}
+		all = append(all, in)
+	}
+	return all
+}
+
+// changedBy returns the fields that an event has changed.
+func changedBy(event scenario.Pos, changes []engine.Change) (all []input) {
+	for _, c := range changes {
+		in := input{ObjectWrite: implemented.ObjectWrite{Kind: c.Ref.Kind}, key: c.Ref.Key(), event: event}
+		in.addChange(c)
+		in.Content = changedFields(in.Before, in.After)
 		all = append(all, in)
 	}
 	return all

@@ -45,6 +45,13 @@ type World interface {
 	Restart(process string) error
 }
 
+// A WrongStateError means that a product refuses an action in the current state of its object. During a search, the user tries
+// again, because a fault may only have delayed the right state.
+type WrongStateError struct{ Err error }
+
+func (e *WrongStateError) Error() string { return e.Err.Error() }
+func (e *WrongStateError) Unwrap() error { return e.Err }
+
 // each calls do for the named object, or for every object that matches selector. It fails if the
 // selector matches nothing.
 func each(w World, kind, name, selector string, do func(engine.Ref) error) error {

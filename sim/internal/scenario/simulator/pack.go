@@ -20,6 +20,8 @@ type Pack struct {
 	// Funcs overrides the name of a kind's CEL function, by the key of the kind. The default is the
 	// kind in lower case.
 	Funcs map[string]string
+	// Actions are the subresources that the product serves through an aggregated API.
+	Actions []apiserver.ActionResource
 	// Fakes are fakes of the product's components that are not under test.
 	Fakes []fakekit.Definition
 	// Agents names the Fakes that "fakes: cluster" includes where the real product is installed, which is where

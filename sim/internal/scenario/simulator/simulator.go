@@ -37,6 +37,7 @@ type simulator struct {
 	installed  func(tree string) syntax.Installation
 	catalog    scenario.Catalog
 	resources  []apiserver.Resource
+	actions    []apiserver.ActionResource
 	fakes      []fakekit.Definition
 	systems    map[string]System
 	lint       *checklint.Analysis
@@ -92,6 +93,7 @@ func (s *simulator) build() (*simulator, error) {
 	s.public, s.systems = run.NewSimulator(s), map[string]System{}
 	for _, p := range s.packs {
 		s.resources = append(s.resources, p.Kinds...)
+		s.actions = append(s.actions, p.Actions...)
 		s.fakes = append(s.fakes, p.Fakes...)
 		for _, system := range p.Systems {
 			s.systems[system.Name] = system

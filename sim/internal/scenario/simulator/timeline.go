@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
@@ -89,7 +90,11 @@ func (s *timeline) schedule(i int, at time.Duration) {
 		}
 		again := s.tried[i]
 		out, err := s.world.perform(ev, again)
-		if errors.Is(err, errRefused) && s.world.bound > 0 && !again {
+		_, isWrongState := errors.AsType[*event.WrongStateError](err)
+		mayPassLater := isWrongState || errors.Is(err, errRefused)
+		isRejected := isWrongState || apierrors.IsInvalid(err) || apierrors.IsForbidden(err) || apierrors.IsBadRequest(err)
+		isExpected := isRejected && ev.MayBeRejected
+		if mayPassLater && !isExpected && s.world.bound > 0 && !again {
 			if len(line) == 0 {
 				s.queued[object] = []int{i}
 			}
@@ -111,7 +116,7 @@ func (s *timeline) schedule(i int, at time.Duration) {
 		case again:
 			// A fault repeated the event. The repetition may fail, for example if the object is
 			// already deleted, and does not trigger dependent events again.
-		case ev.MayBeRejected && (apierrors.IsInvalid(err) || apierrors.IsForbidden(err) || apierrors.IsBadRequest(err)):
+		case isExpected:
 			s.rejected = append(s.rejected, fmt.Sprintf("%s is rejected, which the scenario allows: %v", describeEvent(ev), err))
 		case err != nil:
 			s.failures = append(s.failures, problem{ev.Pos, fmt.Sprintf("%s at %v: %v", describeEvent(ev), s.world.Engine.Elapsed(), err)})

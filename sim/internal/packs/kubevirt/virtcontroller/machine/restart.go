@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
@@ -20,8 +21,8 @@ func (p *reconciliation) compareWithStart() (required bool) {
 	}
 	before, now := fakekit.Map(p.specAtStart, "template", "spec"), fakekit.Map(p.content, "spec", "template", "spec")
 	if !p.Stage {
-		now = withoutHotplugged(now)
-		before = withLiveUpdates(withoutHotplugged(before), now)
+		now = hotplug.WithoutVolumes(now)
+		before = withLiveUpdates(hotplug.WithoutVolumes(before), now)
 	}
 	if fakekit.Equal(withoutEmpty(before), withoutEmpty(now)) {
 		if p.Head {
