@@ -1,11 +1,20 @@
 package packs_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clientcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 )
 
@@ -87,4 +96,35 @@ func TestMigrationNeedsAMovableVMI(t *testing.T) {
 		const edit = "patch: {kind: VirtualMachineInstanceMigration, name: default/migration, merge: {metadata: {labels: {a: b}}}}"
 		wantRefusal(t, refusalOf(t, "ovn/vm-on-node-a, ovn/pending-migration", "status: {phase: Failed}", edit), "")
 	})
+}
+
+func TestEvictionByAProgramMarksTheVMI(t *testing.T) {
+	for name, test := range map[string]struct {
+		patch  string
+		dryRun []string
+		want   string
+	}{
+		"LiveMigrate":         {patch: "spec: {evictionStrategy: LiveMigrate}", want: "node-a"},
+		"a dry run":           {patch: "spec: {evictionStrategy: LiveMigrate}", dryRun: []string{metav1.DryRunAll}},
+		"immovable":           {patch: "spec: {evictionStrategy: LiveMigrate}, " + immovableVMI},
+		"External, immovable": {patch: "spec: {evictionStrategy: External}, " + immovableVMI, want: "node-a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := compileScenario(t, fmt.Sprintf(`given: {fixtures: [ovn/vm-on-node-a]}
+timeline: [{at: 0s, patch: {kind: VirtualMachineInstance, name: default/vm, merge: {%s}}}, {name: denied, at: 2s, mark: true}]
+until: 4s
+expect: [{name: mark, eventually: 'vmi("default/vm").status.?evacuationNodeName.orValue("") == "%s"', of: denied, within: 1s}]`, test.patch, test.want))
+			r := runProgram(t, s, func(ctx context.Context, env *agent.Env) error {
+				time.Sleep(time.Second)
+				eviction := &policyv1.Eviction{Namespace: "default", Name: "virt-launcher-vm-source", DeleteOptions: &metav1.DeleteOptions{DryRun: test.dryRun}}
+				if err := clientcorev1.NewForConfigOrDie(sim.RESTConfig(env)).Pods("default").EvictV1(ctx, eviction); !apierrors.IsTooManyRequests(err) {
+					return fmt.Errorf("want a denial, got %w", err)
+				}
+				return waits(ctx, env)
+			})
+			if r.Red() {
+				t.Error(summary(r))
+			}
+		})
+	}
 }

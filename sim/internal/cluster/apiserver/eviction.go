@@ -99,6 +99,11 @@ func (s *Server) serveEviction(to *route, q *params.RequestOptions, r *engine.Re
 	if q.DryRun() {
 		opts.DryRun = q.Write.DryRun
 	}
+	if pod, err := s.Get(to.ref()); err == nil && s.denyEviction != nil { // Evict reports a missing pod
+		if reason := s.denyEviction(pod.Content(), len(opts.DryRun) > 0); reason != "" {
+			return nil, apireply.StatusError(http.StatusTooManyRequests, "", reason)
+		}
+	}
 	if err := s.Evict(to.ref(), opts); err != nil {
 		return nil, err
 	}

@@ -53,6 +53,8 @@ type Options struct {
 	Webhooks Webhooks
 	// Actions are served in addition to Resources.
 	Actions []ActionResource
+	// DenyEviction returns the reason why a client may not evict a pod, or "". It stands in for webhooks, and may be nil.
+	DenyEviction func(pod map[string]any, isDryRun bool) (reason string)
 	// Exec returns the result of a command in a container. If Exec is nil or returns nil, the
 	// request fails.
 	Exec func(pod map[string]any, command []string) any
@@ -83,6 +85,7 @@ type Server struct {
 	initialCatalog *catalog.KindCatalog // the catalog at creation if Options.Cluster is set, otherwise nil
 	webhooks       Webhooks
 	actions        []ActionResource
+	denyEviction   func(pod map[string]any, isDryRun bool) (reason string)
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
 	waits          conversionWaits
@@ -124,14 +127,15 @@ func newServer(o Options, c *catalog.KindCatalog) *Server {
 		catalog: c,
 		stores:  make([]store, len(c.Resources)),
 		// To clients, resourceVersion 0 means "any", so an empty server is at version 1.
-		version:  1,
-		identity: identity.NameGenerator{Seed: o.Seed},
-		webhooks: o.Webhooks,
-		actions:  o.Actions,
-		exec:     o.Exec,
-		log:      o.Log,
-		protobuf: o.Protobuf,
-		cluster:  o.Cluster,
+		version:      1,
+		identity:     identity.NameGenerator{Seed: o.Seed},
+		webhooks:     o.Webhooks,
+		actions:      o.Actions,
+		denyEviction: o.DenyEviction,
+		exec:         o.Exec,
+		log:          o.Log,
+		protobuf:     o.Protobuf,
+		cluster:      o.Cluster,
 	}
 	if o.Cluster {
 		s.initialCatalog = c

@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/deckhouse/machine"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/deckhouse/v1alpha2"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/eviction"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 )
@@ -38,6 +39,7 @@ func Pack() simulator.Pack {
 		Controllers: []run.RunnableController{subject()},
 		Bindings:    map[string]string{"deckhouse": binding},
 		Protects:    protects,
+		AfterDenial: eviction.Mark,
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/internal/eviction"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/cdi"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/virtapi"
@@ -18,13 +19,14 @@ import (
 // Pack returns the KubeVirt pack.
 func Pack() simulator.Pack {
 	return simulator.Pack{
-		Name:     "kubevirt",
-		Kinds:    append(facts.Kinds(), cdi.Resource()),
-		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
-		Fakes:    []fakekit.Definition{virtcontroller.Fake, virthandler.Fake, cdi.Fake},
-		Actions:  virtapi.Resources(),
-		Protects: protects,
-		Refuses:  refuses,
+		Name:        "kubevirt",
+		Kinds:       append(facts.Kinds(), cdi.Resource()),
+		Funcs:       map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
+		Fakes:       []fakekit.Definition{virtcontroller.Fake, virthandler.Fake, cdi.Fake},
+		Actions:     virtapi.Resources(),
+		Protects:    protects,
+		AfterDenial: eviction.Mark,
+		Refuses:     refuses,
 
 		NeedsTokens: hasRealController,
 	}

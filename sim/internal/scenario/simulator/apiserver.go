@@ -44,7 +44,7 @@ func (o *Options) server(clock engine.Clock, w *SimulatedCluster) (API, State) {
 		return o.Server(clock)
 	}
 	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.stubs.Webhook, Exec: w.stubs.Exec, Log: w.stubs.Log,
-		Actions:         w.compiled.sim.actions,
+		Actions: w.compiled.sim.actions, DenyEviction: w.denyEviction,
 		ServiceAccounts: ChecksServiceAccounts(w.Scenario), TokenVolumes: w.compiled.mountsTokens(), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
 	return s, s
 }

@@ -38,6 +38,9 @@ type Pack struct {
 	// Protects returns the reason why the product denies the eviction of a pod, or "" to allow it.
 	// It may be nil.
 	Protects func(state State, pod map[string]any) (reason string)
+	// AfterDenial makes the writes of the product's webhook after Protects has denied an eviction that is no dry run.
+	// It may be nil.
+	AfterDenial func(api fakekit.API, state State, pod map[string]any) error
 	// Refuses returns the reason why the product's webhooks reject an object that the user applies or patches,
 	// or "" to allow it. It may be nil.
 	Refuses func(state State, object map[string]any) (reason string)

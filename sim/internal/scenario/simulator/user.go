@@ -102,22 +102,36 @@ func (u user) Delete(ref engine.Ref, opts metav1.DeleteOptions) error { return u
 
 func (u user) Bind(pod engine.Ref, node string) error { return u.API.Bind(pod, node) }
 
-// Evict requests an eviction, as kubectl drain does. A product's admission webhook may deny it. The
-// scenario decides what follows a denial.
+// Evict requests an eviction, as kubectl drain does. A product's admission webhook may deny it.
 func (u user) Evict(pod engine.Ref) error {
 	o, err := u.state.Get(pod)
 	if err != nil {
 		return err
 	}
-	for _, p := range u.compiled.sim.packs {
+	if reason := u.denyEviction(o.Content(), false); reason != "" {
+		return fmt.Errorf("429 TooManyRequests: %s", reason)
+	}
+	return u.API.Evict(pod, metav1.DeleteOptions{})
+}
+
+// denyEviction returns the reason why the webhook of a product denies the eviction of a pod, or "".
+func (w *SimulatedCluster) denyEviction(pod map[string]any, isDryRun bool) (reason string) {
+	for _, p := range w.compiled.sim.packs {
 		if p.Protects == nil {
 			continue
 		}
-		if reason := p.Protects(u.state, o.Content()); reason != "" {
-			return fmt.Errorf("429 TooManyRequests: %s", reason)
+		if reason = p.Protects(w.state, pod); reason == "" {
+			continue
 		}
+		if p.AfterDenial == nil || isDryRun {
+			return reason
+		}
+		if err := p.AfterDenial(w.API, w.state, pod); err != nil {
+			return fmt.Sprintf("%s; its webhook failed: %v", reason, err)
+		}
+		return reason
 	}
-	return u.API.Evict(pod, metav1.DeleteOptions{})
+	return ""
 }
 
 func (u user) Crash(process string) error { return u.stop(process) }

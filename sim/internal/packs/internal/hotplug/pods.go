@@ -14,15 +14,15 @@ import (
 
 const (
 	podPrefix = "hp-volume-"
-	// app is the value of facts.LabelApp on attachment pods, and the name of their container.
-	app        = "hotplug-disk"
+	// App is the value of facts.LabelApp on attachment pods, and the name of their container.
+	App        = "hotplug-disk"
 	byLauncher = "launcher"
 )
 
 // IndexPods prepares a cache for PodsOf.
 func IndexPods(pods *fakekit.View[facts.Pod]) {
 	pods.Index(byLauncher, func(pod *facts.Pod) string {
-		if pod.Label(facts.LabelApp) != app {
+		if pod.Label(facts.LabelApp) != App {
 			return ""
 		}
 		return pod.OwnerUID
@@ -41,7 +41,7 @@ func PodsOf(pods *fakekit.View[facts.Pod], owner *facts.Pod) []*facts.Pod {
 
 // LauncherOf returns the cached launcher that owns an attachment pod. It returns nil for any other pod.
 func LauncherOf(pods *fakekit.View[facts.Pod], pod *facts.Pod) *facts.Pod {
-	if pod.Label(facts.LabelApp) != app {
+	if pod.Label(facts.LabelApp) != App {
 		return nil
 	}
 	return pods.Get(pod.Sibling(fakekit.OwnerOf(pod.Content()).Name))
@@ -73,7 +73,7 @@ func CreatePod(s *fakekit.Fake, owner *facts.Pod, volumes VolumeClaims, migratio
 	metadata := map[string]any{
 		"generateName":    podPrefix,
 		"namespace":       owner.Ref.Namespace,
-		"labels":          map[string]any{facts.LabelApp: app},
+		"labels":          map[string]any{facts.LabelApp: App},
 		"ownerReferences": []any{fakekit.ControllerRef("v1", &owner.Meta)},
 	}
 	if migration != nil {
@@ -88,7 +88,7 @@ func CreatePod(s *fakekit.Fake, owner *facts.Pod, volumes VolumeClaims, migratio
 func podSpec(owner *facts.Pod, volumes VolumeClaims) map[string]any {
 	spec := map[string]any{
 		"terminationGracePeriodSeconds": int64(0),
-		"containers":                    []any{map[string]any{"name": app, "image": launcher.DefaultImage}},
+		"containers":                    []any{map[string]any{"name": App, "image": launcher.DefaultImage}},
 	}
 	var claims []any
 	for _, name := range slices.Sorted(maps.Keys(volumes)) {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	kubevirtv1 "kubevirt.io/api/core/v1"
+
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
@@ -88,6 +90,26 @@ func (v *VMI) Condition(kind string) map[string]any { return fakekit.Condition(v
 // Has reports whether the VMI has a condition of the given type and status.
 func (v *VMI) Has(kind, status string) bool {
 	return fakekit.String(v.Condition(kind), "status") == status
+}
+
+// CanMigrate reads the condition LiveMigratable. A real VMI that runs always has the condition, but a fixture may omit
+// it. Such a VMI counts as able to migrate.
+func (v *VMI) CanMigrate() bool {
+	const condition = string(kubevirtv1.VirtualMachineInstanceIsMigratable)
+	if v.Condition(condition) == nil {
+		return v.Phase == PhaseRunning
+	}
+	return v.Has(condition, "True")
+}
+
+// EvictionStrategy returns the VMI's own strategy, or "" if it has the cluster's default.
+func (v *VMI) EvictionStrategy() kubevirtv1.EvictionStrategy {
+	return kubevirtv1.EvictionStrategy(fakekit.String(v.Content(), "spec", "evictionStrategy"))
+}
+
+// EvacuatedNode returns the node that an eviction has asked the VMI to leave, or "".
+func (v *VMI) EvacuatedNode() string {
+	return fakekit.String(v.Content(), "status", "evacuationNodeName")
 }
 
 // EnterPhase sets the phase of a VMI or migration and records the time of the transition.

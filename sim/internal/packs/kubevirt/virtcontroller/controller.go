@@ -37,6 +37,7 @@ type Controller struct {
 	queue     *fakekit.Queue // work queue of migration keys
 	machines  *machine.Controller
 	instances *instance.Controller
+	evacuator *evacuator
 	// creations tracks the expected target pod creations, by migration key.
 	creations fakekit.Expectations
 	// handedOff holds the UIDs of migrations handed to virt-handler, to cover the time until the
@@ -53,20 +54,27 @@ func New(h fakekit.Host, o Options) (*Controller, error) {
 	c.queue = c.NewQueue(fakekit.QueueOptions{Kind: facts.KindMigration, Latency: o.Latency, Workers: migrationWorkers}, c.reconcile)
 	c.instances = instance.New(c.Cache)
 	c.machines = machine.New(c.Cache)
+	c.evacuator = newEvacuator(c.Cache)
 	return c, c.Open(cache.Handlers{
 		VM:         c.machines.VMChanged,
 		VMI:        c.instanceChanged,
 		Pod:        c.podChanged,
-		Migration:  func(ev fakekit.Event[facts.Migration]) { c.queue.Add(ev.Key) },
+		Migration:  c.migrationChanged,
 		Node:       c.instances.NodeChanged,
 		Claim:      c.instances.ClaimChanged,
 		DataVolume: c.dataVolumeChanged,
 	})
 }
 
+func (c *Controller) migrationChanged(ev fakekit.Event[facts.Migration]) {
+	c.queue.Add(ev.Key)
+	c.evacuator.migrationChanged(ev)
+}
+
 func (c *Controller) instanceChanged(ev fakekit.Event[facts.VMI]) {
 	c.instances.VMIChanged(ev)
 	c.machines.VMIChanged(ev)
+	c.evacuator.enqueue(ev.New)
 	for _, m := range c.MigrationsOf(ev.Key) {
 		c.queue.Add(m.Key())
 	}
@@ -90,6 +98,7 @@ func (c *Controller) podChanged(ev fakekit.Event[facts.Pod]) {
 		c.queue.Add(key)
 	}
 	c.instances.PodChanged(ev)
+	c.evacuator.enqueue(c.InstanceOf(pod))
 }
 
 // Fake defines the fake virt-controller for use in scenarios.

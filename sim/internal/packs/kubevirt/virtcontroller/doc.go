@@ -1,6 +1,6 @@
-// Package virtcontroller fakes KubeVirt's virt-controller: three controllers that share one cache, each with its own queue.
-// The VM and VMI controllers are in subpackages. This package holds the migration controller, with the whole state machine of
-// a VirtualMachineInstanceMigration (kubevirt.md#migration-phases).
+// Package virtcontroller fakes KubeVirt's virt-controller: four controllers that share one cache, each with its own queue.
+// The VM and VMI controllers are in subpackages. This package holds the evacuation controller, and the migration controller with the
+// whole state machine of a VirtualMachineInstanceMigration (kubevirt.md#migration-phases).
 //
 // The order of steps is part of the contract, because other controllers depend on it. A reconcile
 // of a migration lists the target pods, then acts, then derives the phase from the pods that it

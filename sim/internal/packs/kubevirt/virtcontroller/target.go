@@ -32,7 +32,7 @@ func (p *reconciliation) syncTargetPod() {
 		p.queue.AddAfter(p.key, retryBusy, "other target pods are being created")
 		return
 	}
-	if p.livePods() > 1 {
+	if p.LivePods(p.vmi) > 1 {
 		p.queue.AddAfter(p.key, retryBusy, "more than one active pod")
 		return
 	}
@@ -44,17 +44,6 @@ func (p *reconciliation) syncTargetPod() {
 		return
 	}
 	p.createPod(p.targetPod(source).Create(p.Fake))
-}
-
-// livePods counts the VMI's pods that have not terminated.
-func (p *reconciliation) livePods() int {
-	n := 0
-	for _, pod := range p.PodsOf(p.vmi) {
-		if !pod.Final() {
-			n++
-		}
-	}
-	return n
 }
 
 // limitReached reports whether too many migrations are in progress (kubevirt.md#migration-limits).

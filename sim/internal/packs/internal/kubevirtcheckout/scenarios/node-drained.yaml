@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: node-drained}
-description: A VM's node is drained. The patch does what virt-api does when it denies the eviction.
+description: A VM's node is drained. The denied eviction marks the VMI, which then migrates.
 given:
   fakes: [scheduler, kubelet, virt-handler]
 controllers: [{name: operator, type: tree}]
@@ -14,7 +14,6 @@ timeline:
       metadata: {namespace: default, name: vm}
       spec: {runStrategy: Always, template: {spec: {evictionStrategy: LiveMigrate, domain: {devices: {}, resources: {requests: {memory: 1Gi}}}}}}
   - {name: drained, at: 15s, drain: node-a}
-  - {once: drained, patch: {kind: VirtualMachineInstance, name: default/vm, merge: {status: {evacuationNodeName: node-a}}}}
 until: 3m
 expect:
   - {name: leaves, eventually: 'vmi("default/vm").status.nodeName == "node-b"', of: drained, within: 1m, lasting: true}

@@ -5,6 +5,7 @@
 package cache
 
 import (
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -105,6 +106,11 @@ func (c *Cache) MigrationsOf(instance string) []*facts.Migration {
 
 // PodsOf returns all pods that a VMI owns, including terminated ones.
 func (c *Cache) PodsOf(vmi *facts.VMI) []*facts.Pod { return c.Pods.By(byOwner, vmi.UID) }
+
+// LivePods counts the pods of a VMI that have not terminated.
+func (c *Cache) LivePods(vmi *facts.VMI) int {
+	return len(slices.DeleteFunc(c.PodsOf(vmi), func(pod *facts.Pod) bool { return pod.Final() }))
+}
 
 // RevisionsOf returns the ControllerRevisions of a VM.
 func (c *Cache) RevisionsOf(vm *facts.VM) []*facts.Revision { return c.Revisions.By(byOwner, vm.UID) }
