@@ -8,7 +8,8 @@
 //   - The controller runs in the namespace kubevirt, with its default flags and without RBAC rules.
 //   - The cluster has a KubeVirt object with default settings, two nodes, the kinds of CDI, and the fakes virt-handler and cdi.
 //   - An admission policy gives new VMIs and migrations their finalizers, a migration its label, and a VM a firmware UUID.
-//     The VMI's finalizer has the name that the checkout's API declares. Nothing else of virt-api runs.
+//     The VMI's finalizer has the name that the checkout's API declares. Package virtapi serves the subresources, and package
+//     eviction answers evictions.
 //   - The scenarios start after 5 s, when the controller is the leader.
 //
 // # Kinds
