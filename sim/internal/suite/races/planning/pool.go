@@ -1,7 +1,7 @@
 package planning
 
-// A Pool holds the trials of one kind that one test has not had.
-type Pool[T KeyedTrial] struct {
+// A TrialPool holds the trials of one kind that one test has not had.
+type TrialPool[T KeyedTrial] struct {
 	// Untried and Held are the trials of the plan. Offer has held back the latter.
 	Untried, Held []T
 	// Spare holds the trials that have no aim, or whose aims the plan tries in other tests. They fill the room that the planned
@@ -10,13 +10,13 @@ type Pool[T KeyedTrial] struct {
 }
 
 // Offer does for one test what Planner.Offer says.
-func (p *Pool[T]) Offer(isDue func(TrialKey) bool) {
+func (p *TrialPool[T]) Offer(isDue func(TrialKey) bool) {
 	p.Untried, p.Held = Divide(isDue, p.Untried, p.Held)
 }
 
-// A PricedPool is the Pool of a test, with the Test and the Cost of each aimedTrial in it.
+// A PricedPool is the TrialPool of a test, with the Test and the Cost of each aimedTrial in it.
 type PricedPool[T KeyedTrial] struct {
-	*Pool[T]
+	*TrialPool[T]
 	Test string
 	Cost int
 }

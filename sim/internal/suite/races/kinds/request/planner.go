@@ -24,7 +24,7 @@ type RequestPlanner struct {
 // A plannedTest is a surveyed test with the trials that have not been dealt.
 type plannedTest struct {
 	*survey
-	planning.Pool[trial]
+	planning.TrialPool[trial]
 }
 
 func newRequestPlanner(of *planning.SearchedSuite) *RequestPlanner {
@@ -49,7 +49,7 @@ const testOverhead = 20
 func (p *RequestPlanner) ChooseTrials() []planning.TrialKey {
 	var pools []planning.PricedPool[trial]
 	for _, test := range p.added {
-		pools = append(pools, planning.PricedPool[trial]{Pool: &test.Pool, Test: test.test, Cost: testOverhead + len(test.operations)})
+		pools = append(pools, planning.PricedPool[trial]{TrialPool: &test.TrialPool, Test: test.test, Cost: testOverhead + len(test.operations)})
 	}
 	return planning.Choose(pools, func(t trial) []planning.Aim { return t.aims })
 }

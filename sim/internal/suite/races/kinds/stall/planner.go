@@ -64,7 +64,7 @@ func (p *stallPlanner) ChooseTrials() []planning.TrialKey {
 		if unit := p.searched.Units[test.Name]; unit != nil {
 			cost += unit.Points
 		}
-		pools = append(pools, planning.PricedPool[stallTrial]{Pool: &p.surveys[test.Name].Pool, Test: test.Name, Cost: cost})
+		pools = append(pools, planning.PricedPool[stallTrial]{TrialPool: &p.surveys[test.Name].TrialPool, Test: test.Name, Cost: cost})
 	}
 	return planning.Choose(pools, func(t stallTrial) []planning.Aim { return t.plannedAims(p.searched) })
 }

@@ -65,7 +65,7 @@ type stallAim struct {
 // A stallSurvey holds what the reference run shows of one test's goroutines.
 type stallSurvey struct {
 	stallLimits
-	planning.Pool[stallTrial]
+	planning.TrialPool[stallTrial]
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
 }
