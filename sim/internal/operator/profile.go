@@ -78,6 +78,8 @@ type Profile struct {
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
 	// converting them takes 0.2 s, which a command in any other repository should not pay.
 	Scenarios func() []ProfileScenario
+	// Known are the bugs that those scenarios show in some release.
+	Known KnownBugs
 	// Neighbour says how the program takes part in the scenarios of other programs.
 	Neighbour NeighbourRole
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
@@ -111,23 +110,5 @@ func TestOnlyFilesOfTheBuildSeparatePatchSets(t *testing.T) {
 		if got := s.explainInert(patch); !strings.Contains(got, want) {
 			t.Errorf("want %q, got %q", want, got)
 		}
-	}
-}
-
-func TestTheNoteCountsOnlyAcceptedFailures(t *testing.T) {
-	red := report.Result{Verdict: report.Fail, Expected: report.Fail, Checks: []report.Check{{Name: "fine", OK: true}, {Name: "set-up"}}}
-	green := report.Result{Verdict: report.Pass, Expected: report.Pass}
-	rejected := red
-	rejected.Unexpected = "expected green"
-	var o Ownership
-	for name, patched := range map[string]report.Result{"a": red, "b": red, "fixed": green, "own": rejected} {
-		for set, r := range map[string]report.Result{None: red, All: patched} {
-			r.Scenario = name
-			r.Variant = set
-			o.Results = append(o.Results, r)
-		}
-	}
-	if got := o.alwaysRedNote(); !strings.HasPrefix(got, "2 scenarios are red") || !strings.Contains(got, "fails set-up (2),") {
-		t.Errorf("want two scenarios and their check, got %q", got)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/backport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
@@ -15,6 +16,8 @@ type Ownership struct {
 	Findings []Finding
 	Results  []report.Result
 	Warning  string // why runs may be nondeterministic; see Subject.Warning
+	// Remaining explains the failures that the gate accepts.
+	Remaining backport.BugList
 }
 
 // An Owner is a patch and the scenarios whose verdict (pass or fail) it changes.
@@ -59,7 +62,7 @@ func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Own
 			return nil, nearest.Unknown("--allow-inert: unknown patch", name, s.names())
 		}
 	}
-	o := &Ownership{Results: results, Warning: s.Warning}
+	o := &Ownership{Results: results, Warning: s.Warning, Remaining: backport.Of(results, s.knownBugs)}
 	for _, r := range results {
 		o.judgeRun(r, slices.Contains(controls, r.Scenario))
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
@@ -77,51 +76,6 @@ func (s *Subject) packAdvice() string {
 		return ""
 	}
 	return " (--pack keeps the pack's scenarios)"
-}
-
-// alwaysRedNote explains, in one line, the scenarios that are red with every patch set and yet do not fail the gate. It
-// returns "" if there are none.
-func (o *Ownership) alwaysRedNote() string {
-	count := 0
-	failures := map[string]int{} // the number of scenarios, by their first failed check
-	for _, unpatched := range o.Results {
-		if unpatched.Variant != None || !o.isAlwaysRed(unpatched) {
-			continue
-		}
-		if i := slices.IndexFunc(unpatched.Checks, func(c report.Check) bool { return !c.OK }); i >= 0 {
-			count++
-			failures[unpatched.Checks[i].Name]++
-		}
-	}
-	if count == 0 {
-		return ""
-	}
-	checks := slices.Sorted(maps.Keys(failures))
-	slices.SortStableFunc(checks, func(a, b string) int { return failures[b] - failures[a] })
-	subject := "1 scenario is"
-	if count > 1 {
-		subject = fmt.Sprintf("%d scenarios are", count)
-		for i, check := range checks {
-			checks[i] = fmt.Sprintf("%s (%d)", check, failures[check])
-		}
-	}
-	return fmt.Sprintf("%s red with every patch set, which the gate accepts: the unpatched tree already fails %s, and no patch is a fix; --verbose has the details",
-		subject, firstFew(checks))
-}
-
-// isAlwaysRed reports whether the scenario of a result has run with several patch sets, and is red as expected with each.
-func (o *Ownership) isAlwaysRed(of report.Result) bool {
-	sets := 0
-	for _, r := range o.Results {
-		if r.Scenario != of.Scenario || r.Path != of.Path {
-			continue
-		}
-		if r.Green() || !r.AsExpected() {
-			return false
-		}
-		sets++
-	}
-	return sets > 1
 }
 
 func firstFew(names []string) string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/backport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
@@ -34,7 +35,7 @@ func (p Owner) summary() string {
 	return strings.Join(parts, "; ")
 }
 
-// Table writes the verdict matrix, the scenarios that each patch fixes, and the findings.
+// Table writes the verdict matrix, the scenarios that each patch fixes, the bugs that remain, and the findings.
 func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 	var matrix, b bytes.Buffer
 	if err := report.Matrix(&matrix, o.Results, options); err != nil {
@@ -42,9 +43,6 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 	}
 	if !o.OK() { // the line before counts only runs, and all of those may be as expected
 		fmt.Fprintln(&b, "the gate does not pass, for the reasons below")
-	}
-	if note := o.alwaysRedNote(); note != "" {
-		fmt.Fprintln(&b, note)
 	}
 	if len(o.Patches) > 0 {
 		fmt.Fprintln(&b)
@@ -56,6 +54,12 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 		if err := t.Flush(); err != nil {
 			return err
 		}
+	}
+	if !o.Remaining.IsZero() {
+		fmt.Fprintf(&b, "\n%s\n", o.Remaining.Headline())
+	}
+	if !options.Quiet {
+		b.WriteString(o.Remaining.Text())
 	}
 	if !o.OK() {
 		fmt.Fprintln(&b)
@@ -94,12 +98,13 @@ func (o *Ownership) JSON(w io.Writer) error {
 		Text  string `json:"text"`
 	}
 	out := struct {
-		OK       bool      `json:"ok"`
-		Runs     []run     `json:"runs"`
-		Patches  []owner   `json:"patches"`
-		Findings []finding `json:"findings"`
-		Warning  string    `json:"warning,omitempty"`
-	}{o.OK(), []run{}, []owner{}, []finding{}, o.Warning}
+		OK        bool             `json:"ok"`
+		Runs      []run            `json:"runs"`
+		Patches   []owner          `json:"patches"`
+		Findings  []finding        `json:"findings"`
+		Warning   string           `json:"warning,omitempty"`
+		Remaining backport.BugList `json:"remaining,omitzero"`
+	}{o.OK(), []run{}, []owner{}, []finding{}, o.Warning, o.Remaining}
 	for _, r := range o.Results {
 		out.Runs = append(out.Runs, run{r.Scenario, r.Variant, r.Green(), r.Unexpected, r.Status, fmt.Sprintf("%016x", r.Hash), r.Warnings})
 	}
@@ -151,14 +156,14 @@ func (o *Ownership) Markdown(w io.Writer) error {
 	if err := report.MarkdownMatrix(&b, o.Results); err != nil {
 		return err
 	}
-	if note := o.alwaysRedNote(); note != "" {
-		fmt.Fprintf(&b, "\n%s\n", report.MarkdownText(note))
-	}
 	if len(o.Patches) > 0 {
 		fmt.Fprint(&b, "\n| Patch | Owns |\n|---|---|\n")
 	}
 	for _, p := range o.Patches {
 		fmt.Fprintf(&b, "| %s | %s |\n", p.Name, p.summary())
+	}
+	if !o.Remaining.IsZero() {
+		fmt.Fprintf(&b, "\n%s\n%s", report.MarkdownText(o.Remaining.Headline()), o.Remaining.Markdown())
 	}
 	if o.OK() {
 		fmt.Fprint(&b, "\nAll verdicts are as expected.\n")

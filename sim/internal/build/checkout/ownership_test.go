@@ -3,12 +3,15 @@ package checkout
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
@@ -237,5 +240,33 @@ func TestAPatchDoesNotOwnWhatItBreaks(t *testing.T) {
 	}
 	if got, want := o.Patches[0].summary(), "case-a; breaks: calm"; got != want {
 		t.Errorf("want %q, found %q", want, got)
+	}
+}
+
+func TestEveryFormatListsTheBugsThatRemain(t *testing.T) {
+	s, rs := results(t, owned)
+	fix := &operator.UpstreamFix{PullRequest: "acme/toy#7", Commit: "def5678", Releases: []string{"v1.2.3"}}
+	s.knownBugs.Bugs = []operator.KnownBug{{Effect: "Nothing is set up.", Fix: fix, Fails: map[string][]string{"case-a": {"set-up"}}}}
+	formats := func(results []report.Result) []string {
+		o, err := s.Judge(results, nil, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var table, markdown, text strings.Builder
+		if err := errors.Join(o.Table(&table, report.TableOptions{}), o.Markdown(&markdown), o.JSON(&text)); err != nil {
+			t.Fatal(err)
+		}
+		return []string{table.String(), markdown.String(), text.String()}
+	}
+	for _, text := range formats(rs) {
+		if strings.Contains(text, "v1.2.3") || strings.Contains(text, "remaining") {
+			t.Errorf("want no list if a patch fixes the bug, got\n%s", text)
+		}
+	}
+	lackingTheFix := slices.DeleteFunc(rs, func(r report.Result) bool { return !slices.Contains(owned["case-a"], r.Variant) })
+	for _, text := range formats(lackingTheFix) {
+		if !strings.Contains(text, "Nothing is set up.") || !strings.Contains(text, "v1.2.3") {
+			t.Errorf("want the effect and the release, got\n%s", text)
+		}
 	}
 }

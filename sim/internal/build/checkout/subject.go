@@ -50,6 +50,7 @@ type Subject struct {
 	// Warning says why runs may be nondeterministic. It is empty if they should be deterministic.
 	Warning string
 
+	knownBugs   operator.KnownBugs // those of the product, if a pack knows the tree
 	isolate     bool
 	pod         string     // path of the file with Config.Main
 	main        *agent.Pod // Config.Main, unless a pack's binding runs it
@@ -120,7 +121,11 @@ func Open(c Config) (*Subject, error) {
 			return nil, err
 		}
 	}
-	if p := operator.ProfileOf(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
+	profile := operator.ProfileOf(c.Tree.Dir)
+	if profile != nil {
+		s.knownBugs = profile.Known
+	}
+	if profile == nil || !profile.Runs(c.Tree.Package) {
 		s.main = c.Main
 	}
 	s.environment = s.newEnvironment(&c)
