@@ -17,6 +17,8 @@ type inputs struct {
 	digest string
 	// packages holds the import paths of all packages of the build.
 	packages map[string]bool
+	// folders holds the folder of each package outside the standard library, by its import path.
+	folders map[string]string
 	// ofFakes holds the imports of the files of fakes, which the go command ignores because of their constraint.
 	ofFakes []string
 	// paths are the files outside the module cache. Some may not exist.
@@ -71,7 +73,7 @@ func (o *OperatorBuild) listInputsWith(added, flags []string) (inputs, error) {
 	if err != nil {
 		return inputs{}, err
 	}
-	in := inputs{packages: map[string]bool{}}
+	in := inputs{packages: map[string]bool{}, folders: map[string]string{}}
 	files := o.Builder.Go.ModuleFiles() // paths, by a name that does not depend on the tree's location
 	for _, name := range gocmd.EmbeddedFiles(o.Builder.Go.PackageDir(), o.binding.Text) {
 		files["binding "+name] = filepath.Join(o.Builder.Go.PackageDir(), name)
@@ -83,6 +85,7 @@ func (o *OperatorBuild) listInputsWith(added, flags []string) (inputs, error) {
 		if p.Standard || p.Module == nil {
 			continue
 		}
+		in.folders[p.ImportPath] = p.Dir
 		m := p.Source()
 		if o.Builder.Go.IsDownloaded(p) {
 			versions[p.Module.Path+" "+m.Path+"@"+m.Version] = true

@@ -55,6 +55,9 @@ func (s *Subject) reachOf(patch int) (r patchReach) {
 
 // explainInert says why the patch with this index changes no verdict, and what to do.
 func (s *Subject) explainInert(patch int) string {
+	if reason := explainUnbuilt(s, s.Patches[patch]); reason != "" {
+		return reason
+	}
 	name := shellword.Quote(s.Patches[patch].Name)
 	advice := fmt.Sprintf(" Add a scenario that fails without the patch: start it with vmreplay new scenario %s, and pass it with --scenarios%s. "+
 		"Or allow the patch with --allow-inert %[1]s", name, s.packAdvice())

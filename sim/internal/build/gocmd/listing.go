@@ -16,6 +16,8 @@ import (
 type ListedPackage struct {
 	ImportPath, Dir string
 	Name            string `json:",omitempty"`
+	// Deps are the import paths of all dependencies.
+	Deps []string `json:",omitempty"`
 	// Export is set, with the flag -export, if the package compiles. Error says why it does not, unless a dependency is at fault.
 	Export string                `json:",omitempty"`
 	Error  *struct{ Err string } `json:",omitempty"`
