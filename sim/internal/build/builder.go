@@ -123,6 +123,9 @@ func (b *Builder) compile(t *target, out string) error {
 		if buildErr == nil || diskcache.IsFull(buildErr) || b.Go.IsCanceled() {
 			return buildErr
 		}
+		if gocmd.IsDownloadFailure(buildErr) { // the search for a broken patch would compile all the other packages
+			return NewCompileError(errors.New(files.restoreNames(buildErr.Error())))
+		}
 		broken, err := b.findBrokenPatches(t)
 		if err != nil {
 			return err

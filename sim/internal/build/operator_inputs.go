@@ -57,6 +57,15 @@ func (o *OperatorBuild) inputsWith(changes ChangedFiles) (inputs, error) {
 	return o.listInputs(overlayFlag)
 }
 
+// Download fetches the modules of the build with some files changed. It leaves any other error to the build, whose
+// messages name the binding and the patches.
+func (o *OperatorBuild) Download(changes ChangedFiles) error {
+	if _, err := o.inputsWith(changes); gocmd.IsDownloadFailure(err) {
+		return err
+	}
+	return nil
+}
+
 // listInputs asks the go command which files it reads to build the package with the binding. flags are added to the build flags.
 func (o *OperatorBuild) listInputs(flags ...string) (inputs, error) {
 	added := o.binding.OtherImports(o.injected)

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -86,13 +87,35 @@ func TestDownloadFailures(t *testing.T) {
 			var progress strings.Builder
 			c.Tree.Progress = &progress
 			s := open(t, c)
-			err := s.Build(s.Sets)
-			if err == nil || !strings.Contains(err.Error(), test.want) {
-				t.Errorf("got error %v, want %q in it", err, test.want)
+			for _, err := range []error{Download(s, s.Sets, nil), s.Build(s.Sets)} {
+				if err == nil || !strings.Contains(err.Error(), test.want) {
+					t.Errorf("got error %v, want %q in it", err, test.want)
+				}
 			}
 			if (progress.Len() > 0) != (test.proxy != nil) {
 				t.Errorf("unexpected progress output %q", &progress)
 			}
 		})
+	}
+}
+
+// Only the last patch set imports the refused module. Neither the check of downloads nor the failing build runs the compiler.
+func TestNothingIsCompiledIfAModuleIsRefused(t *testing.T) {
+	c := requiringLib(t)
+	c.Kinds, c.PlainGo = nil, false
+	testfiles.Write(t, c.Binding, tinyBinding)
+	c.Patches = filepath.Join(t.TempDir(), "import.diff")
+	testfiles.Write(t, c.Patches, "--- /dev/null\n+++ b/ctl/lib.go\n@@ -0,0 +1,2 @@\n+package ctl\n+import _ \"lib.example\"\n")
+	tools := testfiles.New(t, map[string]string{"log.sh": `echo "$@" >>"$0.log"; exec "$@"`})
+	c.Tree.Flags = []string{"-toolexec=sh " + filepath.Join(tools, "log.sh")}
+	buildtest.UseProxy(t, http.NotFound)
+	s := open(t, c)
+	for _, err := range []error{Download(s, s.Sets, nil), s.Build(s.Sets[1:])} {
+		if err == nil || !strings.Contains(err.Error(), "patch set only-import") || !strings.Contains(err.Error(), "cannot be downloaded") {
+			t.Errorf("want the patch set that needs the module, got %v", err)
+		}
+	}
+	if calls, _ := os.ReadFile(filepath.Join(tools, "log.sh.log")); len(calls) > 0 {
+		t.Errorf("want no call of a tool, got\n%s", calls)
 	}
 }

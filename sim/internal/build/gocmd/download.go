@@ -26,6 +26,11 @@ var (
 	errNotDownloaded   = errors.New("a module cannot be downloaded")
 )
 
+// IsDownloadFailure reports whether a go command has failed because it could not get a module or a toolchain.
+func IsDownloadFailure(err error) bool {
+	return errors.Is(err, errNotDownloaded) || errors.Is(err, errDownloadStalled)
+}
+
 // needsDownload matches the output of an offline go command that lacks a module, a module's go.mod
 // or a toolchain. The group is the name and version of the download, if the output has them.
 var needsDownload = regexp.MustCompile(`(?m)^go: downloading (.+)$|disabled by GOPROXY=off`)
@@ -42,8 +47,11 @@ func (t *GoTool) retryOnline(args []string, offline goResult) goResult {
 	if err != nil {
 		return goResult{err: err}
 	}
-	if settings.GOPROXY == "off" && settings.GONOPROXY == "" {
-		return offline // the user has disabled downloads
+	if settings.GOPROXY == "off" && settings.GONOPROXY == "" { // the user has disabled downloads
+		if offline.err != nil {
+			offline.err = errNotDownloaded
+		}
+		return offline
 	}
 	if t.Progress != nil {
 		fmt.Fprintf(t.Progress, "downloading %s to build %s\n", describeDownloads(offline.stderr), t.PackageDir())

@@ -101,14 +101,20 @@ func (t *Trees) openOther(name string, handlers []checkout.Handler) (*checkout.S
 	return checkout.Open(c.Config)
 }
 
-// build compiles the patch sets and returns the cases of the scenarios under them.
-func (t *Trees) build(subject *checkout.Subject, sets []checkout.Set, scenarios []*run.LoadedScenario) ([]PlannedRun, error) {
+// build compiles the patch sets and the cast that runs beside them, and returns the cases of the scenarios under the sets.
+func (t *Trees) build(subject *checkout.Subject, cast checkout.Cast, sets []checkout.Set, scenarios []*run.LoadedScenario) ([]PlannedRun, error) {
 	c, err := t.Config()
 	if err != nil {
 		return nil, err
 	}
 	as, err := checkout.ParseAs(subject.Patches, c.As)
 	if err != nil {
+		return nil, err
+	}
+	if err := download(subject, sets, scenarios); err != nil {
+		return nil, err
+	}
+	if err := buildBeside(cast, scenarios); err != nil {
 		return nil, err
 	}
 	var errs []error
@@ -129,6 +135,15 @@ func (t *Trees) build(subject *checkout.Subject, sets []checkout.Set, scenarios 
 		return nil, err
 	}
 	return t.cases(subject, sets, as, scenarios, c.Main != nil)
+}
+
+// download fetches the modules of every tree that the scenarios run.
+func download(subject *checkout.Subject, sets []checkout.Set, scenarios []*run.LoadedScenario) error {
+	var controllers []scenario.Controller
+	for _, sc := range scenarios {
+		controllers = append(controllers, pinned(sc)...)
+	}
+	return checkout.Download(subject, sets, controllers)
 }
 
 func (t *Trees) cases(subject *checkout.Subject, sets []checkout.Set, as map[string]string, scenarios []*run.LoadedScenario, runsMain bool) (cases []PlannedRun, _ error) {

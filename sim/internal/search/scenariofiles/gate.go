@@ -36,10 +36,7 @@ func (t *Trees) planTreeGate(p *Plan, scenarios []*run.LoadedScenario, setKinds 
 	if p.Subject, err = t.open(setKinds, scenarios, p.Cast); err != nil {
 		return err
 	}
-	if err := buildBeside(p.Cast, scenarios); err != nil {
-		return err
-	}
-	p.Cases, err = t.build(p.Subject, p.Subject.Sets, scenarios)
+	p.Cases, err = t.build(p.Subject, p.Cast, p.Subject.Sets, scenarios)
 	p.noteLeftOut(scenarios)
 	return err
 }

@@ -107,9 +107,6 @@ func (t *Trees) checkNoTreeFlags() error {
 
 // addTreeCases adds the cases that the tree under test runs, beside the plan's cast.
 func (s *Selection) addTreeCases(p *Plan, scenarios []*run.LoadedScenario) error {
-	if err := buildBeside(p.Cast, scenarios); err != nil {
-		return err
-	}
 	own, err := s.planTree(scenarios, p.Cast)
 	if err != nil {
 		return err

@@ -143,7 +143,7 @@ func (s *Selection) planTree(scenarios []*run.LoadedScenario, cast checkout.Cast
 			s.Trees.warn("running the tree with all its patches: --variant selects another patch set, and matrix and gate run every set")
 		}
 	}
-	cases, err := s.Trees.build(subject, sets, scenarios)
+	cases, err := s.Trees.build(subject, cast, sets, scenarios)
 	if subject.Warning != "" {
 		s.Trees.warn("%s", subject.Warning)
 	}
