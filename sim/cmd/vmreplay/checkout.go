@@ -52,8 +52,13 @@ func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths
 		return &autoproject.Checkout{Paths: paths}, nil
 	}
 	o := tryOptions(a)
-	o.BuildProgress, o.OnNotice = a.BuildProgress(), func(n render.Notice) {
-		if n.Topic == render.QuestionTopic || n.Topic == render.Warning {
+	o.BuildProgress = a.BuildProgress()
+	shown := map[string]bool{} // discovery may run twice
+	o.OnNotice = func(n render.Notice) {
+		isWanted := n.Topic == render.QuestionTopic || n.Topic == render.Warning
+		showsValues := n.Topic == render.ChartValues && !a.Quiet
+		if (isWanted || showsValues) && !shown[n.String()] {
+			shown[n.String()] = true
 			fmt.Fprint(a.Err, report.Printable(n.String()))
 		}
 	}

@@ -32,8 +32,9 @@ may also fail with only some of them.
 A scenario's verdicts name patch sets: all, none, only-X and without-X, where X is a
 patch's file name without its number and extension. In a checkout that a pack knows,
 gate needs only --patches: it runs the pack's scenarios, and one of those may fail if it
-fails without patches too. Your own scenarios get no such excuse. --scenarios replaces
-the pack's scenarios, unless you add --pack. See docs/guides/patches.md.
+fails without patches too; the gate then names its bug and the upstream fix. Your own
+scenarios get no such excuse. --scenarios replaces the pack's scenarios, unless you add
+--pack. See docs/guides/patches.md.
 
 Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does not apply
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
@@ -47,7 +48,7 @@ func gateCommand(a *cli.App) *cobra.Command {
 		Use:   "gate --tree DIR --binding FILE --scenarios PATH",
 		Short: "run scenarios on a patched source tree and print which patch fixes which",
 		Long:  gateHelp,
-		Example: `  vmreplay gate --patches '../patches/*.diff' --pack --scenarios ../scenarios
+		Example: `  vmreplay gate --patches '../patches/*.diff' --values ../values.yaml --pack --scenarios ../scenarios
   vmreplay gate --tree ~/portmover --package ./migration --binding binding_test.go \
     --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase
   vmreplay gate --trees trees.yaml --real all --tree ours --scenarios scenarios/together`,
@@ -71,6 +72,7 @@ func gateCommand(a *cli.App) *cobra.Command {
 		},
 	}
 	a.TreeFlags(c, &s)
+	cli.ValuesFlag(c, &s.Trees)
 	a.SourceFlags(c.Flags(), &s.CodeSource)
 	c.Flags().StringArrayVar(&g.Named, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
 	c.Flags().BoolVar(&s.WithPack, "pack", false, "run all scenarios of the checkout's pack in addition to your own")

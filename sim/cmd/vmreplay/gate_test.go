@@ -59,3 +59,39 @@ func TestNoRestrictionSilentlyDisablesACheck(t *testing.T) {
 	restrictTo("only-typo")
 	expect(t, []string{"run", "--strict", "--tree", r.dir, r.path("own-red.yaml")}, exitFailed, "1 check did not run")
 }
+
+func TestGateRejectsValuesThatItCannotApply(t *testing.T) {
+	r := newSwitchesRepository(t)
+	t.Chdir(r.dir)
+	r.write("broken.yaml", "zone: [north\n")
+	r.write("list.yaml", "- zone\n")
+	r.write("values.yaml", "zone: north\n")
+	for flags, want := range map[string]string{
+		"--values missing.yaml":                                   "--values: open missing.yaml: no such file",
+		"--values values.yaml --values broken.yaml":               "--values: failed to parse broken.yaml: cannot unmarshal yaml document: error converting YAML to JSON: yaml: line 1",
+		"--values list.yaml":                                      "--values: failed to parse list.yaml: cannot unmarshal yaml document",
+		"--values values.yaml":                                    "--values: the installation is not a Helm chart",
+		"--values values.yaml --tree . --binding binding_test.go": "--values: expected a program that starts as its chart says",
+	} {
+		expect(t, append([]string{"gate", "--patches", filepath.Join(switchesPatches, "*.diff")}, strings.Fields(flags)...), exitBadInput, want)
+	}
+}
+
+func TestValuesReachTheProgramOfAPack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	t.Chdir(r.dir)
+	r.write("chart/Chart.yaml", "{apiVersion: v2, name: switches, version: 1.0.0}")
+	r.write("chart/values.yaml", "{namespace: kube-system, flag: --zone=south}")
+	r.write("chart/templates/controller.yaml", `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: switches-controller, namespace: "{{ .Values.namespace }}"}
+spec: {template: {spec: {containers: [{name: controller, image: switches, args: [/switches/start.sh, "{{ .Values.flag }}"]}]}}}
+`)
+	r.write("ours.yaml", "switches: {namespace: ours, flag: --zone=north}")
+	r.write("unknown-flag.yaml", "flag: --no-such-flag")
+	r.write("misspelled.yaml", "falg: --no-such-flag")
+	expect(t, strings.Fields("run already-scheduled --repeat 2 --values ours.yaml"), exitOK, "chart now gives cmd/controller: --zone=north", "the namespace ours")
+	out := expect(t, strings.Fields("run already-scheduled --values unknown-flag.yaml"), exitFailed)
+	expect(t, strings.Fields("run already-scheduled --values misspelled.yaml"), exitOK, "--values changes no argument")
+	shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed) // the run with other values has not replaced its files
+}

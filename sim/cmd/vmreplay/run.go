@@ -75,6 +75,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	}
 	a.SelectionFlags(c.Flags(), &s, &r.Seed)
 	a.TreeFlags(c, &s)
+	cli.ValuesFlag(c, &s.Trees)
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
 	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), cli.ParallelRunUsage)
 	c.Flags().StringVar(&format, "format", "table", "table, json or junit; for a search, table, json, summary or sarif")

@@ -87,6 +87,7 @@ func showCommand(a *cli.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&s.Variant, "variant", "", cli.OneVariantUsage)
 	a.TreeFlags(c, &s)
+	cli.ValuesFlag(c, &s.Trees)
 	a.SourceFlags(c.Flags(), &s.CodeSource)
 	c.Flags().Uint64Var(&r.Seed, "seed", 1, cli.SeedUsage)
 	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -78,6 +79,8 @@ type Profile struct {
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
 	// converting them takes 0.2 s, which a command in any other repository should not pay.
 	Scenarios func() []ProfileScenario
+	// ScenarioNamespace is the namespace in which those scenarios expect the program, if its installation may choose another.
+	ScenarioNamespace string
 	// Known are the bugs that those scenarios show in some release.
 	Known KnownBugs
 	// Neighbour says how the program takes part in the scenarios of other programs.
@@ -106,6 +109,14 @@ type ProfileScenario struct {
 // Searched returns the scenarios from which a search starts.
 func (p *Profile) Searched() []ProfileScenario {
 	return slices.DeleteFunc(slices.Clone(p.Scenarios()), func(sc ProfileScenario) bool { return sc.Unsearched })
+}
+
+// TextFor returns the text of one of the profile's scenarios for a program that runs in a namespace.
+func (p *Profile) TextFor(sc ProfileScenario, namespace string) []byte {
+	if p.ScenarioNamespace == "" || namespace == "" {
+		return sc.Text
+	}
+	return bytes.ReplaceAll(sc.Text, []byte(p.ScenarioNamespace), []byte(namespace))
 }
 
 // Fits reports whether dir is a checkout of the product.

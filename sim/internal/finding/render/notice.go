@@ -9,13 +9,14 @@ type Topic string
 
 // The topics of what discovery has found.
 const (
-	Repository Topic = "repository"
-	Base       Topic = "base"
-	Program    Topic = "program"
-	Installed  Topic = "installed"
-	Companion  Topic = "companion"
-	Samples    Topic = "samples"
-	RBAC       Topic = "rbac"
+	Repository  Topic = "repository"
+	Base        Topic = "base"
+	Program     Topic = "program"
+	Installed   Topic = "installed"
+	ChartValues Topic = "values"
+	Companion   Topic = "companion"
+	Samples     Topic = "samples"
+	RBAC        Topic = "rbac"
 )
 
 // The topics of inputs that the repository lacks.

@@ -54,13 +54,18 @@ func (as Answers) steer(dir string, choice discover.Options) discover.Options {
 	if a := all.Installation(); a.Installation != "" && choice.Installation == "" {
 		choice.Installation = relative(a.Installation)
 	}
-	choice.Values = all.ChartValues()
+	if choice.Values == nil {
+		choice.Values = all.ChartValues()
+	}
 	return choice
 }
 
 // blame adds to an error of discovery the answers that have steered discovery.
 func (as Answers) blame(err error) error {
 	s, all := as.subject, as.List
+	if errors.Is(err, installations.ErrNoChart) && s.Choice.Values != nil {
+		return fmt.Errorf("--values: %w; name the chart in the answer {installation: FOLDER} of vmreplay.yaml, or remove the flag", err)
+	}
 	if errors.Is(err, installations.ErrNoChart) {
 		return fmt.Errorf("%s: chartValues: %w; name the chart in the answer {installation: FOLDER}, or delete the values", all.FirstWithChartValues().Pos, err)
 	}
@@ -76,7 +81,7 @@ func (as Answers) blame(err error) error {
 // InstallationIsChosen reports whether a flag or an answer decides about the installation.
 func (as Answers) InstallationIsChosen() bool {
 	s, all := as.subject, as.List
-	return s.Choice.Installation != "" || s.Choice.Deployment != "" || all.Installation().Installation != "" || all.ChartValues() != nil
+	return s.Choice.Installation != "" || s.Choice.Deployment != "" || all.Installation().Installation != "" || s.Choice.Values != nil || all.ChartValues() != nil
 }
 
 // apply adds the user's answers to the pod, the installation and the samples.

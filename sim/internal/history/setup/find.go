@@ -115,6 +115,7 @@ func (s *OperatorUnderTest) Introduce() {
 		by, passed = by+", with "+render.Plural(n, "answer"), mask.Foreign(passed)
 	}
 	s.Log.Notifyf(render.Installed, "by %s: %s", by, passed)
+	announceValues(s)
 	for _, p := range o.Companions {
 		s.Log.Notifyf(render.Companion, "%s, built from %s: %s", p.Name, p.Program, args(p.Pod.Args))
 	}

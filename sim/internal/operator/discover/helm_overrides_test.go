@@ -2,10 +2,12 @@ package discover
 
 import (
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/installations"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
@@ -58,5 +60,37 @@ spec:
 	}
 	if got, want := UnknownValues(o), []string{"mill.szie", "other", "pinned"}; !slices.Equal(got, want) {
 		t.Errorf("got the unknown values %q, want %q", got, want)
+	}
+}
+
+// A distribution's chart has the project's chart as a dependency, so its values have a section with that chart's name.
+func TestValuesOfAWrappingChart(t *testing.T) {
+	const template = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: operator, namespace: {{ .Values.namespace }} }, spec: {template: {spec: {containers: [
+  {name: operator, image: operator, args: [--size={{ .Values.size }}, --zone={{ .Values.global.zone }}, --speed={{ .Values.speed }} {{ if .Values.turbo }}, --turbo{{ end }}]}]}}}}`
+	files := map[string]string{
+		"cmd/operator/main.go": mainFile,
+		"ours.yaml":            "{speed: 9, global: {zone: north}, gears-v2: {size: 3, turbo: false}}",
+		"more.yaml":            "gears-v2: {namespace: ours}",
+	}
+	for _, name := range []string{"gears", "gears-v2"} {
+		files["charts/"+name+"/Chart.yaml"] = "{apiVersion: v2, version: 1.0.0, name: " + name + "}"
+		files["charts/"+name+"/values.yaml"] = "{namespace: gears, size: 1, speed: 2, turbo: true, global: {zone: south}}"
+		files["charts/"+name+"/templates/operator.yaml"] = template
+	}
+	dir := testfiles.New(t, files)
+	values, err := helm.ReadValues([]string{filepath.Join(dir, "ours.yaml"), filepath.Join(dir, "more.yaml")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := Find(dir, Options{Values: values})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o.Source != "charts/gears-v2" || !slices.Equal(o.Pod.Args, []string{"--size=3", "--zone=north", "--speed=2"}) {
+		t.Errorf("got %q from %s", o.Pod.Args, o.Source)
+	}
+	want := []string{"--size=3", "--zone=north", "the namespace ours", "no --turbo"}
+	if got, isKnown := ChangesByValues(o); !isKnown || !slices.Equal(got, want) {
+		t.Errorf("got the changes %q, want %q", got, want)
 	}
 }

@@ -37,6 +37,8 @@ type Trees struct {
 	File                 string
 	BuildFlags, As, Real []string
 	Isolate, PlainGo     bool
+	// Values are files with values for the chart that installs the tree under test. Discovery applies them, and writes File.
+	Values []string
 	// Warnings and Progress receive messages for the user. Either may be nil.
 	Warnings, Progress io.Writer
 	// IsOfWorker reports that the parent of this process has already checked that the real neighbours start.
@@ -80,7 +82,13 @@ func (t *Trees) Stoppable(run run.Runner) run.Runner {
 }
 
 // Flags returns the flags that select the same trees, quoted for a shell.
-func (t *Trees) Flags() string { return ShellArgs(cmp.Or(t.stated, t).args()) }
+func (t *Trees) Flags() string {
+	args := cmp.Or(t.stated, t).args()
+	for _, file := range t.Values { // a worker does not need them, so args lacks them
+		args = append(args, "--values", file)
+	}
+	return ShellArgs(args)
+}
 
 func (t *Trees) args() []string {
 	var args []string

@@ -106,6 +106,11 @@ func (a *App) TreeFlags(c *cobra.Command, s *scenariofiles.Selection) {
 	f.StringArrayVar(&t.As, "as", nil, "SET=VARIANT: also run a built-in controller's scenarios on the tree, and expect that variant's verdicts for this patch set; may be repeated")
 }
 
+// ValuesFlag adds --values.
+func ValuesFlag(c *cobra.Command, t *scenariofiles.Trees) {
+	c.Flags().StringArrayVar(&t.Values, "values", nil, "a file with values for the Helm chart that installs the program, or for a chart that wraps it; may be repeated")
+}
+
 // Formats maps the values of --format to their writers.
 type Formats[T any] map[string]func(io.Writer, T) error
 

@@ -72,7 +72,7 @@ func renderOnce(dir, folder string, user map[string]any, set string) (*RenderedC
 	if err != nil {
 		return nil, err
 	}
-	values, err := overrides(user, set)
+	values, err := overrides(valuesFor(c, user), set)
 	if err != nil {
 		return nil, err
 	}

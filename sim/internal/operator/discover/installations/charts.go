@@ -2,6 +2,7 @@ package installations
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
@@ -13,6 +14,9 @@ import (
 // problems of the charts.
 func (s installationSearch) chooseChart(programDir string) (best *Installation, missing []string, err error) {
 	charts, problems := s.chartInstallations()
+	if named := slices.DeleteFunc(slices.Clone(charts), s.lacksSectionFor); len(named) > 0 {
+		return s.orNamesake(best.orBest(named, s.program.Deployment), named), nil, nil
+	}
 	if best = s.orNamesake(best.orBest(charts, s.program.Deployment), charts); best == nil {
 		best, _, err = s.choose(programDir)
 		return best, problems, err
@@ -21,6 +25,11 @@ func (s installationSearch) chooseChart(programDir string) (best *Installation, 
 		best = documented
 	}
 	return best, nil, nil
+}
+
+// lacksSectionFor reports whether the user's values have no section with the name of an installation's chart.
+func (s installationSearch) lacksSectionFor(i *Installation) bool {
+	return s.values[helm.ChartName(filepath.Join(s.repo.Dir, i.Chart))] == nil
 }
 
 // chartInstallations returns the Helm charts that have a workload. problems are the messages about

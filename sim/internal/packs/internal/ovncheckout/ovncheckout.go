@@ -35,6 +35,7 @@ func Profile() *operator.Profile {
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
 		Cluster: func(string) string { return cluster },
 		Tables:  tables, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
+		ScenarioNamespace: "kube-system",
 		Neighbour: operator.NeighbourRole{
 			Name: "kube-ovn", Plays: "kube-ovn", Process: "kube-ovn-controller",
 			StartUp: startUp, Replacements: models()[0].Replacements, Fakes: []string{ovncni.Name, "ovn"},

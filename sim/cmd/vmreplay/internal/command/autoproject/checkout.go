@@ -64,6 +64,9 @@ func open(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, 
 	if err := s.Trees.RealChoice().Check(); err != nil {
 		return nil, err
 	}
+	if err := readValues(o, &s.Trees); err != nil {
+		return nil, err
+	}
 	named := &Checkout{}
 	if args, err = named.writePackScenarios(s, args); err != nil {
 		named.Close()
@@ -91,7 +94,10 @@ func openResolved(ctx context.Context, o *pipeline.Options, s *scenariofiles.Sel
 	if p, err := scenariofiles.Project("."); err == nil && len(args) == 0 { // the command reports the error
 		c.Paths = append(c.Paths, Scenarios(p)...)
 	}
-	if err := c.prepare(ctx, o, s, onlyLoads); err != nil {
+	if err = c.prepare(ctx, o, s, onlyLoads); err == nil {
+		err = checkValuesApply(&s.Trees)
+	}
+	if err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -124,7 +130,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selecti
 		return c, checkModels(ctx, o, s, args)
 	}
 	withVerdicts := len(s.Trees.As) > 0
-	folder, err := c.hold(dir, strconv.FormatBool(withVerdicts))
+	folder, err := c.hold(dir, strconv.FormatBool(withVerdicts)+valuesKey(o))
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *scenario
 	}
 	o.Dir, o.BuildProgress = dir, cmp.Or(t.Progress, o.BuildProgress)
 	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*setup.OperatorUnderTest, error), variant string) error {
-		folder, err := c.hold(dir, fmt.Sprint(variant, kinds))
+		folder, err := c.hold(dir, fmt.Sprint(variant, kinds)+valuesKey(o))
 		if err != nil {
 			return err
 		}
