@@ -62,7 +62,7 @@ func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Own
 			return nil, nearest.Unknown("--allow-inert: unknown patch", name, s.names())
 		}
 	}
-	o := &Ownership{Results: results, Warning: s.Warning, Remaining: backport.Of(results, s.knownBugs)}
+	o := &Ownership{Results: results, Warning: s.Warning, Remaining: backport.Of(results, s.Known)}
 	for _, r := range results {
 		o.judgeRun(r, slices.Contains(controls, r.Scenario))
 	}

@@ -49,8 +49,10 @@ type Subject struct {
 	Built int
 	// Warning says why runs may be nondeterministic. It is empty if they should be deterministic.
 	Warning string
+	// Product and Known are those of the tree's profile. They are empty if no pack knows the tree.
+	Product string
+	Known   operator.KnownBugs
 
-	knownBugs   operator.KnownBugs // those of the product, if a pack knows the tree
 	isolate     bool
 	pod         string     // path of the file with Config.Main
 	main        *agent.Pod // Config.Main, unless a pack's binding runs it
@@ -123,7 +125,8 @@ func Open(c Config) (*Subject, error) {
 	}
 	profile := operator.ProfileOf(c.Tree.Dir)
 	if profile != nil {
-		s.knownBugs = profile.Known
+		s.Product = profile.Product
+		s.Known = profile.Known
 	}
 	if profile == nil || !profile.Runs(c.Tree.Package) {
 		s.main = c.Main

@@ -63,21 +63,11 @@ func alwaysRed(results []report.Result) (all []RedScenario) {
 		for _, row := range block.Rows {
 			runs := slices.DeleteFunc(slices.Clone(results), func(r report.Result) bool { return r.Scenario != row.Scenario || r.Path != row.Path })
 			if len(runs) > 1 && !slices.ContainsFunc(runs, isPassedOrRejected) {
-				all = append(all, RedScenario{Name: row.Scenario, Checks: failedChecks(runs[len(runs)-1])})
+				all = append(all, RedScenario{Name: row.Scenario, Checks: runs[len(runs)-1].FailedChecks()})
 			}
 		}
 	}
 	return all
-}
-
-func failedChecks(r report.Result) []string {
-	names := []string{}
-	for _, c := range r.Checks {
-		if !c.OK && !slices.Contains(names, c.Name) {
-			names = append(names, c.Name)
-		}
-	}
-	return names
 }
 
 // IsZero reports whether no scenario is red with every patch set.

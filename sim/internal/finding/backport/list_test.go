@@ -93,3 +93,16 @@ func TestWithoutKnownBugsEveryFailureIsUnexplained(t *testing.T) {
 		t.Errorf("list (-want +got):\n%s", diff)
 	}
 }
+
+func TestARunNamesItsKnownBug(t *testing.T) {
+	for _, test := range []struct{ scenario, failed, want string }{
+		{"late", "ready", "known bug: A late pod hangs.\nfixed by acme/toy#7 (def5678), first in v1.2.3 and v1.3.0"},
+		{"leak", "released", "known bug: A lease leaks.\nnot fixed upstream, as of abc1234 (2 May 2026)"},
+		{"late", "ready other", ""},
+		{"late", "", ""},
+	} {
+		if got := Describe(runsOf(test.scenario, test.failed)[0], known); got != test.want {
+			t.Errorf("%s fails %q: want %q, got %q", test.scenario, test.failed, test.want, got)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
@@ -23,6 +24,25 @@ func (l BugList) Headline() string {
 	return "1 scenario is " + accepted + ", because the unpatched tree fails it too; --verbose has the details"
 }
 
+// Describe returns a text about the known bug that explains a failed run, or "".
+func Describe(r report.Result, known operator.KnownBugs) string {
+	for _, bug := range known.Bugs {
+		if !bug.Explains(r.Scenario, r.FailedChecks()) {
+			continue
+		}
+		upstream := "not fixed upstream, as of " + known.AsOf
+		if bug.Fix != nil {
+			upstream = describeFix(bug.Fix)
+		}
+		return "known bug: " + bug.Effect + "\n" + upstream
+	}
+	return ""
+}
+
+func describeFix(fix *operator.UpstreamFix) string {
+	return fmt.Sprintf("fixed by %s (%s), first in %s", fix.PullRequest, fix.Commit, abridge.Enumerate(fix.Releases, "and"))
+}
+
 // sections leaves out those without entries.
 func (l BugList) sections() (all []listSection) {
 	fixed := listSection{heading: "To backport"}
@@ -34,8 +54,7 @@ func (l BugList) sections() (all []listSection) {
 			unfixed.entries = append(unfixed.entries, []string{bug.Effect, shownBy})
 			continue
 		}
-		fix := fmt.Sprintf("fixed by %s (%s), first in %s", bug.Fix.PullRequest, bug.Fix.Commit, abridge.Enumerate(bug.Fix.Releases, "and"))
-		fixed.entries = append(fixed.entries, []string{bug.Effect, fix, shownBy})
+		fixed.entries = append(fixed.entries, []string{bug.Effect, describeFix(bug.Fix), shownBy})
 	}
 	for _, sc := range l.Unexplained {
 		unexplained.entries = append(unexplained.entries, []string{sc.Name + ", which fails " + abridge.Enumerate(sc.Checks, "and")})

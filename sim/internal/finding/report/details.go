@@ -69,6 +69,9 @@ func explanations(r Result) []string {
 	if r.Unexpected != "" {
 		all = append(all, r.Unexpected)
 	}
+	if r.KnownBug != "" {
+		all = append(all, r.KnownBug)
+	}
 	for _, c := range r.Checks {
 		if !c.OK {
 			all = append(all, c.text())

@@ -132,7 +132,7 @@ func CodeBlock(language string, lines ...string) string {
 }
 
 func (m *Block) markdown(b *strings.Builder) {
-	fmt.Fprintf(b, "\n| %s |", MarkdownText(m.Controller))
+	fmt.Fprintf(b, "\n| %s |", MarkdownText(m.Heading))
 	for _, v := range m.Variants {
 		fmt.Fprintf(b, " %s |", MarkdownText(v))
 	}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"io"
 	"slices"
@@ -13,9 +14,11 @@ import (
 // are that controller's variants.
 type Block struct {
 	Controller string
-	Variants   []string
-	Rows       []*Row
-	about      map[string]string // the description of each variant
+	// Heading is the name of the controller's product, or else Controller.
+	Heading  string
+	Variants []string
+	Rows     []*Row
+	about    map[string]string // the description of each variant
 }
 
 // A Row holds the results of one scenario. Scenarios with the same name in different files get
@@ -58,7 +61,7 @@ func Blocks(rs []Result) []*Block {
 		at := slices.IndexFunc(blocks, func(b *Block) bool { return b.Controller == r.Controller })
 		if at < 0 {
 			at = len(blocks)
-			blocks = append(blocks, &Block{Controller: r.Controller, about: map[string]string{}})
+			blocks = append(blocks, &Block{Controller: r.Controller, Heading: cmp.Or(r.Product, r.Controller), about: map[string]string{}})
 		}
 		b, row := blocks[at], rowOf[keyOf(r)]
 		if row == nil {
@@ -140,7 +143,7 @@ func inUnexpectedRows(rs []Result) []Result {
 
 // chunks splits the variants into groups that fit into width next to the scenario names.
 func (b *Block) chunks(width int) [][]string {
-	names := textfit.Width(OneLine(b.Controller))
+	names := textfit.Width(OneLine(b.Heading))
 	for _, row := range b.Rows {
 		names = max(names, textfit.Width(OneLine(row.Scenario)))
 	}
@@ -161,7 +164,7 @@ func (b *Block) chunks(width int) [][]string {
 
 func (b *Block) grid(variants []string) *grid {
 	g := &grid{}
-	top := headings(OneLine(b.Controller))
+	top := headings(OneLine(b.Heading))
 	for _, v := range variants {
 		top = append(top, cell{OneLine(v), heading})
 	}

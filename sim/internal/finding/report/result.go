@@ -15,6 +15,9 @@ const (
 	Fail = "fail"
 )
 
+// Unpatched is the Result.Variant of a source tree without patches.
+const Unpatched = "none"
+
 // The values of Result.Status. A scenario may expect a leak or a panic. A nondeterministic or hung
 // run never has a valid verdict.
 const (
@@ -48,6 +51,10 @@ type Result struct {
 	Variant     string `json:"variant"`
 	Description string `json:"-"` // the scenario's description
 	About       string `json:"-"` // a short description of the variant
+	// Product is the name that headings have in place of Controller, if a pack knows the source tree. Variant is then a patch set.
+	Product string `json:"-"`
+	// KnownBug describes the bug of that product which explains the failed checks, or is "".
+	KnownBug string `json:"-"`
 	// IsTest reports that Scenario names a Go test or a spec, and Controller its package.
 	IsTest bool `json:"-"`
 	// Featured reports that the scenario has the label "featured", so the HTML page opens on its bug.
@@ -109,7 +116,25 @@ func (r Result) title() string {
 	if r.IsTest {
 		return OneLine(r.Controller) + " " + OneLine(r.Scenario)
 	}
-	return OneLine(r.Scenario) + ", variant " + OneLine(r.Variant)
+	if r.Product == "" {
+		return OneLine(r.Scenario) + ", variant " + OneLine(r.Variant)
+	}
+	title := OneLine(r.Scenario) + ", " + OneLine(r.Product)
+	if r.Variant != Unpatched {
+		title += " with the patch set " + OneLine(r.Variant)
+	}
+	return title
+}
+
+// FailedChecks returns the names of the checks that have failed, each once.
+func (r Result) FailedChecks() []string {
+	names := []string{}
+	for _, c := range r.Checks {
+		if !c.OK && !slices.Contains(names, c.Name) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }
 
 // AsExpected reports whether the run has the verdict that its scenario expects.

@@ -42,7 +42,7 @@ func Summary(w io.Writer, rs []Result, o TableOptions) error {
 func (p *printer) variants(b *Block) {
 	many := len(b.Rows) > maxMatrixRows
 	if many {
-		p.line(fmt.Sprintf("%s, %d scenarios", OneLine(b.Controller), len(b.Rows)))
+		p.line(fmt.Sprintf("%s, %d scenarios", OneLine(b.Heading), len(b.Rows)))
 	}
 	g := &grid{}
 	for _, v := range b.Variants {

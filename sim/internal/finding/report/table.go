@@ -52,7 +52,11 @@ func Table(w io.Writer, rs []Result, o TableOptions) error {
 func resultGrid(rs []Result) *grid {
 	g := &grid{right: []bool{false, false, false, false, true, true}, optional: 2}
 	if len(rs) > 0 {
-		g.add(headings("SCENARIO", "VARIANT", "VERDICT", "OUTCOME", "VIRTUAL", "STEPS")...)
+		variant := "VARIANT"
+		if !slices.ContainsFunc(rs, func(r Result) bool { return r.Product == "" }) {
+			variant = "PATCHES"
+		}
+		g.add(headings("SCENARIO", variant, "VERDICT", "OUTCOME", "VIRTUAL", "STEPS")...)
 	}
 	for _, r := range rs {
 		g.add(

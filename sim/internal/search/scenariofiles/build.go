@@ -169,6 +169,8 @@ func (t *Trees) cases(subject *checkout.Subject, sets []checkout.Set, as map[str
 		}
 		for _, set := range expected {
 			c := PlannedRun{Scenario: adapted, Variant: set.Name, Flags: t.Flags(), Definition: subject.Definition, Declared: subject.Declared}
+			c.Product = subject.Product
+			c.Known = subject.Known
 			t.SetRunners(&c, subject)
 			cases = append(cases, c)
 		}

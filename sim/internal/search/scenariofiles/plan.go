@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 )
@@ -23,6 +24,9 @@ type PlannedRun struct {
 	// Go type. Both are nil without a source tree.
 	Definition func(schema.GroupResource) string
 	Declared   func(schema.GroupResource) map[string]any
+	// Product and Known are those of the source tree under test, if a pack knows that tree.
+	Product string
+	Known   operator.KnownBugs
 	// Cast names the real programs that replace models, with --real.
 	Cast string
 	// OnlyCast reports that all real programs of the case are those of --real, so that Plan.Subject does not run it.

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/backport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
@@ -133,5 +134,7 @@ func (r *PlanRunner) report(c *scenariofiles.PlannedRun, result similar.Scenario
 	run := r.Reports.Replayed(result)
 	run.Replay += c.Flags
 	run.Cast = c.Cast
+	run.Product = c.Product
+	run.KnownBug = backport.Describe(run.Result, c.Known)
 	return run
 }
