@@ -28,6 +28,7 @@ func Profile() *operator.Profile {
 		Cluster:      cluster,
 		Samples:      samples,
 		Scenarios:    sync.OnceValue(scenarios),
+		Known:        knownBugs,
 		Neighbour:    operator.NeighbourRole{Name: "kubevirt", Plays: "virt-controller", Singletons: []string{"KubeVirt"}},
 	}
 }

@@ -22,10 +22,11 @@
 // the scenario's deadlines assume a controller that has started. first-start, leftover-rows and the user's own scenarios are
 // searched from the beginning.
 //
-// Twelve of the pack's scenarios, such as all-nics-migrate, name an upstream fix in their descriptions, and
-// state-of-the-previous-migration guards the fix 0ae88bbf6. Each passes at 1533681d7, and fails there when its fix is
-// reverted. The exception is database-away, which has not run without its fix; it fails at 1533681d7 if the outage
-// lasts 170 s instead of two minutes.
+// # Upstream fixes
+//
+// bugs.go names the upstream fix that a scenario guards. state-of-the-previous-migration also guards 0ae88bbf6. If 1533681d7
+// has a fix, its scenarios pass there, and fail without it. The exception is database-away, which has not run without its
+// fix; it fails at 1533681d7 if the outage lasts 170 s instead of two minutes.
 //
 // # Addresses of pods
 //

@@ -36,6 +36,7 @@ func Profile() *operator.Profile {
 		Cluster: func(string) string { return cluster },
 		Tables:  tables, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
 		ScenarioNamespace: "kube-system",
+		Known:             knownBugs,
 		Neighbour: operator.NeighbourRole{
 			Name: "kube-ovn", Plays: "kube-ovn", Process: "kube-ovn-controller",
 			StartUp: startUp, Replacements: models()[0].Replacements, Fakes: []string{ovncni.Name, "ovn"},

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: all-nics-migrate}
-description: A VM with two ports is migrated. Both must be allowed on both nodes, and end on the target (9d4330ef9).
+description: A VM with two ports is migrated. Both must be allowed on both nodes, and end on the target.
 given:
   fixtures: [ovn/two-nodes]
   fakes: [scheduler, kubelet, kube-ovn-cni, ovn, virt-controller, virt-handler]

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: anp-rule-renamed}
-description: A rule of an AdminNetworkPolicy is renamed. Its ACL must name the new address set (52ebbc10c).
+description: A rule of an AdminNetworkPolicy is renamed. Its ACL must name the new address set.
 given: {fakes: [cluster, ovn]}
 controllers: [{name: operator, type: tree, args: [--enable-anp=true]}]
 timeline:

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: bfd-follows-nodes}
-description: The chassis of a VPC's BFD port follow the nodes that are labelled, join and leave (69bf350e7).
+description: The chassis of a VPC's BFD port follow the nodes that are labelled, join and leave.
 given: {fakes: cluster}
 controllers: [{name: operator, type: tree}]
 timeline:

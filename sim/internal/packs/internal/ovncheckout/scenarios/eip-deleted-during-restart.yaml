@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: eip-deleted-during-restart}
-description: An OvnEip is deleted while the controller restarts (6eb352a17).
+description: An OvnEip is deleted while the controller restarts.
 given: {fakes: cluster, settings: {kube-apiserver.latency: 5ms}} # at 1ms, eip-keeps-its-address hides this bug
 controllers: [{name: operator, type: tree}]
 timeline:

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: first-start}
-description: The Vpc cache lags during a fresh installation. The join switch must still be created (6435556fa).
+description: The Vpc cache lags during a fresh installation. The join switch must still be created.
 given: {fakes: cluster}
 controllers: [{name: operator, type: tree}]
 schedule:

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: groups-after-old-pod}
-description: The finished source pod of a live migration is deleted. The VM's port must stay in its port groups (25878a137).
+description: The finished source pod of a live migration is deleted. The VM's port must stay in its port groups.
 given:
   fixtures: [ovn/vm-on-node-a]
   fakes: [scheduler, kubelet, kube-ovn-cni, ovn, virt-controller, virt-handler]

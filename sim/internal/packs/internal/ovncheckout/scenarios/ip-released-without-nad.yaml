@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: ip-released-without-nad}
-description: A pod with an IPAM-only attachment is deleted after the attachment's definition (c944e314a).
+description: A pod with an IPAM-only attachment is deleted after the attachment's definition.
 given:
   fakes: cluster
   objects:

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: leftover-rows}
-description: The database holds an address set of a NetworkPolicy, and the controller starts with --enable-np=false. The set must go (96306858a).
+description: The database holds an address set of a NetworkPolicy, and the controller starts with --enable-np=false. The set must go.
 given:
   fakes: [cluster, ovn]
   objects:

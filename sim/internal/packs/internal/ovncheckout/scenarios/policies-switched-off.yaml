@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: policies-switched-off}
-description: The controller is restarted with --enable-np=false. The address sets of a NetworkPolicy must go (96306858a).
+description: The controller is restarted with --enable-np=false. The address sets of a NetworkPolicy must go.
 given: {fakes: [cluster, ovn]}
 controllers: [{name: operator, type: tree}]
 timeline:

@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: port-group-survives-restart}
-description: The clean-up of security groups at the start must spare the port group of a policy (542b1f19f).
+description: The clean-up of security groups at the start must spare the port group of a policy.
 given: {fakes: [cluster, ovn]}
 controllers: [{name: operator, type: tree, args: [--enable-anp=true]}]
 timeline:

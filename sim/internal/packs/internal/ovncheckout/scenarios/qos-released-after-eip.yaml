@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: qos-released-after-eip}
-description: A QoSPolicy is deleted, and then the EIP that uses it. The policy must go too (a7dc08397).
+description: A QoSPolicy is deleted, and then the EIP that uses it. The policy must go too.
 given:
   fakes: cluster
   exec: [{command: "*"}]
