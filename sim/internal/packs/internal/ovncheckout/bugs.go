@@ -109,4 +109,12 @@ var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []o
 	Effect: "If a Subnet is handed to a provider that is not OVN, its port to the router stays until the controller restarts.",
 	Cause:  "`handleAddOrUpdateSubnet` returns early.",
 	Fails:  failing{"subnet-provider-changed": {"restart-changes-nothing"}},
+}, {
+	Effect: "A deleted Subnet with multicast snooping stays terminating.",
+	Cause:  "`readyToRemoveFinalizer` counts the address of the Subnet's own querier.",
+	Fails:  failing{"querier-subnet-deleted": {"all-gone"}},
+}, {
+	Effect: "A node that joins again while the deletion of its IP object is late has no port and no IP object.",
+	Cause:  "`createOrUpdateIPCR` returns for the old object in its cache, whose handler deletes the new port. Since kubeovn/kube-ovn#7322, the next garbage collection should repair the node.",
+	Fails:  failing{"node-rejoins": {"has-a-port"}},
 }}}
