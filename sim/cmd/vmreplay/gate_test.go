@@ -91,6 +91,7 @@ spec: {template: {spec: {containers: [{name: controller, image: switches, args: 
 	r.write("unknown-flag.yaml", "flag: --no-such-flag")
 	r.write("misspelled.yaml", "falg: --no-such-flag")
 	expect(t, strings.Fields("run already-scheduled --repeat 2 --values ours.yaml"), exitOK, "chart now gives cmd/controller: --zone=north", "the namespace ours")
+	expect(t, strings.Fields("run target-node-unknown --values ours.yaml"), exitFailed, "target-node-unknown, Kube-OVN: fail", "fixed by kubeovn/kube-ovn#6834")
 	out := expect(t, strings.Fields("run already-scheduled --values unknown-flag.yaml"), exitFailed)
 	expect(t, strings.Fields("run already-scheduled --values misspelled.yaml"), exitOK, "--values changes no argument")
 	shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed) // the run with other values has not replaced its files

@@ -160,9 +160,6 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 	if !strings.Contains(out, "undo   breaks: target-node-unknown\n") {
 		t.Errorf("want the patch to own nothing, got\n%s", out)
 	}
-	if !strings.Contains(out, "#7415 (16b24d03f), first in v1.16.8 and v1.17.0\n    shown by target-pod-not-created\n") {
-		t.Errorf("want the upstream fix of the scenario that stays red, got\n%s", out)
-	}
 }
 
 func TestReproduceStartsFromTheScenariosOfAPack(t *testing.T) {

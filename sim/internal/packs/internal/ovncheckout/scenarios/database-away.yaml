@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: database-away}
-description: The OVN databases are away for two minutes. The controller must not exit, and a new pod gets its port afterwards.
+description: The OVN databases are away for two minutes. The controller must not exit, and a new pod gets its port afterwards (e8179f7e1).
 given: {fakes: [cluster, ovn]}
 controllers: [{name: operator, type: tree}]
 timeline:
