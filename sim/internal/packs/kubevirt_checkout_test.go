@@ -58,14 +58,14 @@ func TestKindsOfAKubeVirtCheckoutComeFromItsSource(t *testing.T) {
 	if !strings.Contains(specs["virtualmachines.kubevirt.io"], status) || strings.Contains(specs["virtualmachineinstances.kubevirt.io"], status) {
 		t.Errorf("want a status subresource for VMs and none for VMIs, got %v", specs)
 	}
-	if len(specs) != 10 || o.Pod.Namespace != "kubevirt" || len(o.Missing) > 0 {
-		t.Errorf("want 5 CRDs of the checkout and 5 of CDI, the namespace kubevirt and nothing missing, got %d, %q and %q", len(specs), o.Pod.Namespace, o.Missing)
+	if len(specs) != 11 || o.Pod.Namespace != "kubevirt" || len(o.Missing) > 0 {
+		t.Errorf("want 6 CRDs of the checkout and 5 of CDI, the namespace kubevirt and nothing missing, got %d, %q and %q", len(specs), o.Pod.Namespace, o.Missing)
 	}
 }
 
 func TestKubeVirtCheckoutThatThePackCannotStart(t *testing.T) {
 	for name, test := range map[string]struct{ file, from, to, want string }{
-		"an older API":     {"crds.go", "Name: api.Core.Version", `Name: "v1alpha3"`, "expected a function that defines the kind KubeVirt of kubevirt.io/v1, found none among 5 CRDs"},
+		"an older API":     {"crds.go", "Name: api.Core.Version", `Name: "v1alpha3"`, "expected a function that defines the kind KubeVirt of kubevirt.io/v1, found none among 6 CRDs"},
 		"a computed value": {"crds.go", `singular + "s"`, "plural(singular)", "crds.go:46: expected a literal, or a name that the checkout defines as one, found plural(singular)"},
 		"a changed value":  {"crds.go", `singular := "spare"`, `singular := "spare"; singular += "part"`, "found singular"},
 		"a changed copy":   {"crds.go", "return all", "all[0].Served = false; return all", "found versions()"},

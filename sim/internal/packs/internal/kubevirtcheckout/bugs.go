@@ -30,4 +30,8 @@ var knownBugs = operator.KnownBugs{AsOf: "6676edd14f (2 January 2027)", Bugs: []
 	Effect: "If a migration is cancelled before its target pod has a node, and the deletion of that pod fails once, the pod stays.",
 	Cause:  "`migration/migration.go:575` ends the migration all the same.",
 	Fails:  failing{"target-pod-outlives-cancel": {"target-pod-goes"}},
+}, {
+	Effect: "A VM that no longer matches the selector of its pool is never released.",
+	Cause:  "`ReleaseVirtualMachine` in `pkg/controller` writes the finalizers into its patch without quotes.",
+	Fails:  failing{"vm-leaves-its-pool": {"released"}},
 }}}
