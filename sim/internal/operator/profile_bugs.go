@@ -6,11 +6,11 @@ import "slices"
 type KnownBugs struct {
 	// AsOf names the newest upstream commit that was searched for fixes, with its date.
 	AsOf string
-	Bugs []KnownBug
+	Bugs []ProductBug
 }
 
-// A KnownBug is one mistake in a product's code.
-type KnownBug struct {
+// A ProductBug is one mistake in a product's code.
+type ProductBug struct {
 	// Effect says in a sentence what triggers the bug, and what a user of the product sees.
 	Effect string
 	// Cause names the code at fault, in Markdown. It is for the manual, which lists the bugs without a fix.
@@ -32,7 +32,7 @@ type UpstreamFix struct {
 
 // Explains reports whether the bug accounts for all the failed checks of a scenario. It does not if, for example, the
 // scenario also fails its set-up because the user has switched off the feature.
-func (b *KnownBug) Explains(scenario string, failed []string) bool {
+func (b *ProductBug) Explains(scenario string, failed []string) bool {
 	isOther := func(check string) bool { return !slices.Contains(b.Fails[scenario], check) }
 	return len(failed) > 0 && !slices.ContainsFunc(failed, isOther)
 }

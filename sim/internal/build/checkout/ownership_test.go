@@ -246,7 +246,7 @@ func TestAPatchDoesNotOwnWhatItBreaks(t *testing.T) {
 func TestEveryFormatListsTheBugsThatRemain(t *testing.T) {
 	s, rs := results(t, owned)
 	fix := &operator.UpstreamFix{PullRequest: "acme/toy#7", Commit: "def5678", Releases: []string{"v1.2.3"}}
-	s.Known.Bugs = []operator.KnownBug{{Effect: "Nothing is set up.", Fix: fix, Fails: map[string][]string{"case-a": {"set-up"}}}}
+	s.Known.Bugs = []operator.ProductBug{{Effect: "Nothing is set up.", Fix: fix, Fails: map[string][]string{"case-a": {"set-up"}}}}
 	formats := func(results []report.Result) []string {
 		o, err := s.Judge(results, nil, nil)
 		if err != nil {

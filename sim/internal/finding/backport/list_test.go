@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 )
 
-var known = operator.KnownBugs{AsOf: "abc1234 (2 May 2026)", Bugs: []operator.KnownBug{
+var known = operator.KnownBugs{AsOf: "abc1234 (2 May 2026)", Bugs: []operator.ProductBug{
 	{Effect: "A lease leaks.", Fails: map[string][]string{"leak": {"released"}}},
 	{
 		Effect: "A late pod hangs.",

@@ -6,7 +6,7 @@ import "github.com/vmreplay/vmreplay/sim/internal/operator"
 type failing = map[string][]string
 
 // The lines are those of d923fdb815, below pkg/virt-controller/watch.
-var knownBugs = operator.KnownBugs{AsOf: "6676edd14f (2 January 2027)", Bugs: []operator.KnownBug{{
+var knownBugs = operator.KnownBugs{AsOf: "6676edd14f (2 January 2027)", Bugs: []operator.ProductBug{{
 	Effect: "If a VM has migrated before, and a migration fails before virt-handler takes it over, the controller retries a rejected patch for ever. Finished migrations then pile up.",
 	Cause:  "`migration/migration.go:1914` patches the earlier migration's state.",
 	Fails:  failing{"failed-after-success": {"lets-go"}, "failures-pile-up": {"five-are-kept"}},

@@ -18,7 +18,7 @@ func fixedBy(pullRequest int, commit string, releases ...string) *operator.Upstr
 // Two scenarios are left out, because they stay red with the fixes that are meant for their bugs. With #7415, the retry in
 // target-pod-not-created comes 30 s after the deadline. With #7768, the port of port-lost-without-machine is still deleted.
 // database-away is left out too, because its check stays-up also fails if NetworkPolicies are switched off.
-var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []operator.KnownBug{{
+var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []operator.ProductBug{{
 	Effect: "A live migration hangs if the node of its target pod, or of the VM, is not known at the first attempt.",
 	Fix:    fixedBy(6834, "a229dec3d", "v1.15.14", "v1.16.3", "v1.17.0"),
 	Fails: failing{
