@@ -86,6 +86,7 @@ func exploreCommand(a *cli.App) *cobra.Command {
 	f.BoolVar(&expectRed, "expect-red", false, "save findings with verdicts that expect the failure, so that their replay passes while the bug is there")
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")
 	a.TreeFlags(c, &s.Selection)
+	cli.ValuesFlag(c, &s.Selection.Trees)
 	a.SourceFlags(f, &s.Selection.CodeSource)
 	a.VerbosityFlags(f, "do not print progress or the names of written files", cli.VerboseSearch)
 	cmdline.CompleteVariants(c)

@@ -92,6 +92,14 @@ spec: {template: {spec: {containers: [{name: controller, image: switches, args: 
 	r.write("misspelled.yaml", "falg: --no-such-flag")
 	expect(t, strings.Fields("run already-scheduled --repeat 2 --values ours.yaml"), exitOK, "chart now gives cmd/controller: --zone=north", "the namespace ours")
 	expect(t, strings.Fields("run target-node-unknown --values ours.yaml"), exitFailed, "target-node-unknown, Kube-OVN: fail", "fixed by kubeovn/kube-ovn#6834")
+	r.write("own.yaml", `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: own}
+controllers: [{name: operator, type: tree}]
+until: 1s
+expect: [{name: has-its-namespace, always: 'namespaces().exists(n, n.metadata.name == "ours")'}]
+`)
+	expect(t, strings.Fields("run own.yaml --values ours.yaml"), exitOK)
 	out := expect(t, strings.Fields("run already-scheduled --values unknown-flag.yaml"), exitFailed)
 	expect(t, strings.Fields("run already-scheduled --values misspelled.yaml"), exitOK, "--values changes no argument")
 	shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed) // the run with other values has not replaced its files

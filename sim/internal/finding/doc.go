@@ -20,6 +20,7 @@
 //   - render writes findings, notices and questions for a terminal, and findings also as Markdown and as SARIF.
 //   - overview holds what the HTML page shows of a search, and the limit of GitHub's annotations.
 //   - objectlog says which objects a run has at a step and who wrote them, for vmreplay show and for the page.
+//   - backport groups the scenarios that stay red in a gate by known bug.
 //   - export writes a finding as a test that needs no vmreplay.
 //   - report formats the results of runs: as tables, timelines, JUnit and the HTML page.
 package finding

@@ -111,9 +111,14 @@ func (p *Profile) Searched() []ProfileScenario {
 	return slices.DeleteFunc(slices.Clone(p.Scenarios()), func(sc ProfileScenario) bool { return sc.Unsearched })
 }
 
+// IsMovedTo reports whether a namespace is not the one in which the profile's scenarios expect the program, as with other Helm values.
+func (p *Profile) IsMovedTo(namespace string) bool {
+	return p.ScenarioNamespace != "" && namespace != "" && namespace != p.ScenarioNamespace
+}
+
 // TextFor returns the text of one of the profile's scenarios for a program that runs in a namespace.
 func (p *Profile) TextFor(sc ProfileScenario, namespace string) []byte {
-	if p.ScenarioNamespace == "" || namespace == "" {
+	if !p.IsMovedTo(namespace) {
 		return sc.Text
 	}
 	return bytes.ReplaceAll(sc.Text, []byte(p.ScenarioNamespace), []byte(namespace))

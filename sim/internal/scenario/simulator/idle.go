@@ -3,6 +3,9 @@ package simulator
 import (
 	"fmt"
 	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
@@ -47,7 +50,7 @@ func (w *SimulatedCluster) whyIdle(process string) string {
 			return ""
 		case s.Point.Verb == "list" || s.Point.Verb == "watch":
 			hasListed = hasListed || s.Class() == engine.ClassOK
-		case s.Point.Kind == state.LeaseKind && s.Status() != 0:
+		case s.Point.Kind == state.LeaseKind && s.Status() != 0 && !isHeartbeat(s.Point.Object):
 			leaseRequest = s
 		}
 	}
@@ -60,6 +63,9 @@ func (w *SimulatedCluster) whyIdle(process string) string {
 	}
 	return process + " never began to list or watch objects, and wrote none" + lastLogLine(trace, process)
 }
+
+// isHeartbeat reports whether a Lease is that of a node, which elects no leader.
+func isHeartbeat(key string) bool { return strings.HasPrefix(key, corev1.NamespaceNodeLease+"/") }
 
 // isLeaseUsed reports whether any controller has written a Lease.
 func (w *SimulatedCluster) isLeaseUsed(key string) bool {

@@ -46,5 +46,9 @@ func installationOf(trees Trees, name string) syntax.Installation {
 			in.Objects = append(in.Objects, o.Object)
 		}
 	}
+	tree, _ := trees.Config() // OfPack has read it
+	if namespace := tree.Main.Namespace; known.IsMovedTo(namespace) {
+		in.Objects = append(in.Objects, map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}})
+	}
 	return in
 }

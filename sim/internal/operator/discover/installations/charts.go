@@ -29,7 +29,8 @@ func (s installationSearch) chooseChart(programDir string) (best *Installation, 
 
 // lacksSectionFor reports whether the user's values have no section with the name of an installation's chart.
 func (s installationSearch) lacksSectionFor(i *Installation) bool {
-	return s.values[helm.ChartName(filepath.Join(s.repo.Dir, i.Chart))] == nil
+	_, hasSection := s.values[helm.ChartName(filepath.Join(s.repo.Dir, i.Chart))].(map[string]any)
+	return !hasSection
 }
 
 // chartInstallations returns the Helm charts that have a workload. problems are the messages about

@@ -118,6 +118,6 @@ var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []o
 	Fails:  failing{"querier-subnet-deleted": {"all-gone"}},
 }, {
 	Effect: "A node that joins again while the deletion of its IP object is late has no port and no IP object.",
-	Cause:  "`createOrUpdateIPCR` returns for the old object in its cache, whose handler deletes the new port. Since kubeovn/kube-ovn#7322, the next garbage collection should repair the node.",
+	Cause:  "`createOrUpdateIPCR` returns for the old object in its cache, whose handler deletes the new port.",
 	Fails:  failing{"node-rejoins": {"has-a-port"}},
 }}}

@@ -5,7 +5,7 @@
 // created moves the VMI to Scheduling. A reconcile does nothing while the event for one of the
 // controller's own writes is outstanding.
 //
-// Of the volumes, it models only hot-plugged claims (kubevirt.md#hot-plugged-volumes). It does not model
+// Of the volumes, it models claims, DataVolumes and hot-plugged ones (kubevirt.md#hot-plugged-volumes). It does not model
 // topology hints, backend storage, or CPU and memory hotplug in progress.
 //
 // It depends on packages fakekit, facts, hotplug, cache and launcher.
