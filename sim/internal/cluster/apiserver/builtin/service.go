@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/tools/cache"
+	api "k8s.io/kubernetes/pkg/apis/core"
 	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
 	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
 	services "k8s.io/kubernetes/pkg/registry/core/service/storage"
@@ -23,7 +24,8 @@ import (
 func allocate(ctx context.Context, service, old runtime.Object, taken []string) error {
 	given := &allocations{taken: sets.New(taken...)}
 	primary, addresses, ranged := given.ipAllocators(taken)
-	rest, _, _, err := services.NewREST(restOptions(nil), primary, addresses, portAllocator{allocations: given, downwards: ranged}, nil, nil, nil)
+	ports := portAllocator{allocations: given, downwards: ranged, held: nodePortsOf(old)}
+	rest, _, _, err := services.NewREST(restOptions(nil), primary, addresses, ports, nil, nil, nil)
 	if err != nil {
 		return err
 	}
@@ -84,6 +86,20 @@ type portAllocator struct {
 	portallocator.Interface
 	*allocations
 	downwards bool // assign the highest port instead, for the reason that rangeAllocator has
+	// held has the ports of the Service before its update. It may ask for them again, but no further port gets one.
+	held sets.Set[int]
+}
+
+// nodePortsOf accepts nil.
+func nodePortsOf(service runtime.Object) sets.Set[int] {
+	ports := sets.New[int]()
+	if s, ok := service.(*api.Service); ok {
+		ports.Insert(int(s.Spec.HealthCheckNodePort))
+		for _, port := range s.Spec.Ports {
+			ports.Insert(int(port.NodePort))
+		}
+	}
+	return ports
 }
 
 const firstPort, lastPort = 30000, 32767
@@ -104,7 +120,7 @@ func (p portAllocator) AllocateNext() (int, error) {
 		if p.downwards {
 			port = lastPort - i
 		}
-		if p.take(strconv.Itoa(port)) {
+		if !p.held.Has(port) && p.take(strconv.Itoa(port)) {
 			return port, nil
 		}
 	}
