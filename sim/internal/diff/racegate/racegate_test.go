@@ -152,7 +152,7 @@ func TestEqualLinesAndSupersededIDsDoNotMakeARaceOld(t *testing.T) {
 	}{
 		"a unique line":      {raceAt("new", "a_test.go", 1), raceAt("old", "a_test.go", 1), true, true},
 		"another file":       {raceAt("new", "a_test.go", 1), raceAt("old", "b_test.go", 1), false, true},
-		"a repeated line":    {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 2), false, true},
+		"a repeated line":    {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 2), true, true},
 		"an equal line":      {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 4), false, false},
 		"a superseded ID":    {raceAt("new", "a_test.go", 1), raceAt("shared", "a_test.go", 3), false, false},
 		"the alias of an ID": {raceAt("new", "a_test.go", 1), raceAt("alias", "a_test.go", 3), false, true},

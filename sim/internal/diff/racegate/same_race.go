@@ -38,7 +38,22 @@ func (p racePair) failsAlike(f *wire.FailedAssertion) bool {
 // failsAtSameAssertion is like failsAlike, but leaves no doubt. Many assertions end with a line such as "}).Should(Succeed())".
 func (p racePair) failsAtSameAssertion(f *wire.FailedAssertion) bool {
 	own := p.race.Failure.Place
-	return p.failsAlike(f) && f.Place.File == own.File && isUnique(p.base, f.Place) && isUnique(p.head, own)
+	if !p.failsAlike(f) || f.Place.File != own.File {
+		return false
+	}
+	isOnlySuchLine := isUnique(p.base, f.Place) && isUnique(p.head, own)
+	return isOnlySuchLine || p.hasSameSide(f.Place, own)
+}
+
+// hasSameSide reports whether two lines of the base and of the working tree have the same text before them, or the same after them.
+// One is then the other, however many lines of the file equal it.
+func (p racePair) hasSameSide(inBase, inHead wire.StackLine) bool {
+	old := linesOf(p.base, inBase.File)
+	now := linesOf(p.head, inHead.File)
+	if min(inBase.Line, inHead.Line) < 1 || inBase.Line > len(old) || inHead.Line > len(now) {
+		return false
+	}
+	return slices.Equal(old[:inBase.Line], now[:inHead.Line]) || slices.Equal(old[inBase.Line-1:], now[inHead.Line-1:])
 }
 
 // isSame reports whether a race of the base is the pair's race. hasSameSchedule reports that the race's own schedule shows it.
