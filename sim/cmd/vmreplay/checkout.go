@@ -55,9 +55,9 @@ func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths
 	o.BuildProgress = a.BuildProgress()
 	shown := map[string]bool{} // discovery may run twice
 	o.OnNotice = func(n render.Notice) {
-		isWanted := n.Topic == render.QuestionTopic || n.Topic == render.Warning
 		showsValues := n.Topic == render.ChartValues && !a.Quiet
-		if (isWanted || showsValues) && !shown[n.String()] {
+		isWanted := n.Topic == render.QuestionTopic || n.Topic == render.Warning || showsValues
+		if isWanted && !shown[n.String()] {
 			shown[n.String()] = true
 			fmt.Fprint(a.Err, report.Printable(n.String()))
 		}

@@ -167,7 +167,8 @@ func (j repeatJudge) judgeRepeat(ctx context.Context, seen *races.Race) error {
 func (j repeatJudge) hasAnswerFor(race *races.Race) bool {
 	return slices.ContainsFunc(j.suite.asked, func(known *races.Race) bool {
 		isSameFlake := !known.Schedule.HasErrors() && known.Test.Name == race.Test.Name && !races.StallOtherCode(known.Stalled, race.Stalled)
-		return known.ID == race.ID && (isSameFlake || race.Schedule.HasErrors())
+		idSuffices := isSameFlake || race.Schedule.HasErrors()
+		return known.ID == race.ID && idSuffices
 	})
 }
 
