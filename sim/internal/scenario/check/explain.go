@@ -125,21 +125,35 @@ func (k suspect) explain(missed [][]int) []string {
 	}
 	for _, of := range missed[:min(len(missed), maxDeliveries)] {
 		first := &k.trace.Steps[of[0]]
-		line := fmt.Sprintf("  later %s at %s enqueued nothing", first.Point.Action(), FormatTime(first.At))
-		if k.ofMain {
-			line += " in that queue"
-		}
-		if more := len(of) - 1; more == 1 {
-			line += ", nor did the next event for that object"
-		} else if more > 1 {
-			line += fmt.Sprintf(", nor did %d more events for that object", more)
-		}
-		lines = append(lines, line)
+		lines = append(lines, k.laterEvents(fmt.Sprintf("%s at %s", first.Point.Action(), FormatTime(first.At)), len(of)-1))
 	}
-	if len(missed) > maxDeliveries {
-		lines = append(lines, fmt.Sprintf("  watch events for %d more objects also enqueued nothing", len(missed)-maxDeliveries))
+	if more := len(missed) - maxDeliveries; more > 0 && k.isBlamed {
+		lines = append(lines, fmt.Sprintf("  watch events for %d more objects also enqueued nothing", more))
+	} else if more > 0 {
+		lines = append(lines, fmt.Sprintf("  later events for %d more objects", more))
 	}
 	return lines
+}
+
+// laterEvents describes a watch event after the key's last attempt, and how many more its object has. "Enqueued nothing"
+// names a cause, so a key that has no work left gets only a list: controllers filter most events on purpose.
+func (k suspect) laterEvents(first string, more int) string {
+	if !k.isBlamed {
+		if more > 0 {
+			first += fmt.Sprintf(", and %d more for that object", more)
+		}
+		return "  later event: " + first
+	}
+	line := "  later " + first + " enqueued nothing"
+	if k.ofMain {
+		line += " in that queue"
+	}
+	if more == 1 {
+		line += ", nor did the next event for that object"
+	} else if more > 1 {
+		line += fmt.Sprintf(", nor did %d more events for that object", more)
+	}
+	return line
 }
 
 func lastOf[T any](all []T, n int) []T { return all[max(0, len(all)-n):] }

@@ -211,9 +211,9 @@ func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
 	}
 	for _, line := range []string{"d/a ADDED at 0s", "d/c ADDED at 2ms", "d/d ADDED at 3ms", "d/e ADDED at 4ms",
 		"d/f ADDED at 5ms", "d/g ADDED at 6ms", "d/h ADDED at 7ms", "d/i ADDED at 8ms"} {
-		want = append(want, "  later deliver Pod "+line+" enqueued nothing")
+		want = append(want, "  later event: deliver Pod "+line)
 	}
-	want = append(want, "  watch events for 2 more objects also enqueued nothing")
+	want = append(want, "  later events for 2 more objects")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("explanation (-want +got):\n%s", diff)
 	}
