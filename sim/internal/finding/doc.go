@@ -14,6 +14,7 @@
 // The subfolders supply the parts of a finding, and present it:
 //
 //   - cause compares the failing run with a passing one, and finds the mistake in the code.
+//   - contrast finds where a failing run parts from one that passes with another variant or patch set.
 //   - ids computes the IDs of findings, and is frozen.
 //   - narrate describes the failing run in the words of the operator's author.
 //   - consequence finds out how long a failure lasts, and ranks it by what it does to the operator's users.

@@ -77,6 +77,9 @@ func explanations(r Result) []string {
 			all = append(all, c.text())
 		}
 	}
+	if r.Parting != nil {
+		all = append(all, "where the runs part: "+r.PartingText())
+	}
 	if !r.AsExpected() {
 		all = append(all, warningLines(r.Warnings)...)
 	}

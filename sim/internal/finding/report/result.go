@@ -86,6 +86,8 @@ type Result struct {
 	// failure.
 	Cause string   `json:"-"`
 	Why   []string `json:"-"`
+	// Parting is set for a failing run if a write tells it from a run of the same scenario that passes.
+	Parting *Parting `json:"parting,omitempty"`
 	// Answers is the fuller explanation of a finding, grouped by question.
 	Answers *Answers `json:"-"`
 	// CodeFile and CodeLine locate the cause in the controller's code, if known.

@@ -90,6 +90,11 @@ func (g *Gate) judge(p *scenariofiles.Plan, sets []string, runs []page.Run) (*Ga
 		record.Plan(PlannedItem(c.Scenario, set))
 	}
 	for i := range runs {
+		if p := runs[i].Parting; p != nil {
+			passing := runs[i].Result
+			passing.Variant = p.Variant
+			p.Variant = setOf[ItemOf(passing)]
+		}
 		runs[i].Variant = setOf[ItemOf(runs[i].Result)]
 	}
 	mustPass := g.applyExpectations(runs, p, len(sets) == 0)

@@ -76,6 +76,7 @@ func (r *PlanRunner) runGroups(groups [][]scenariofiles.PlannedRun, play groupPl
 	defer done()
 	runs := make([]*page.Run, total)
 	reviews := make([]checklint.Review, total)
+	partings := newPartingFinder(slices.Concat(groups...))
 	var next atomic.Int64
 	var workers sync.WaitGroup
 	for range min(max(r.Jobs, 1), len(groups)) {
@@ -83,7 +84,12 @@ func (r *PlanRunner) runGroups(groups [][]scenariofiles.PlannedRun, play groupPl
 			for g := next.Add(1) - 1; g < int64(len(groups)); g = next.Add(1) - 1 {
 				play(groups[g], func(inGroup int, result *similar.ScenarioReplay) {
 					if i := starts[g] + inGroup; result != nil {
-						runs[i] = new(r.report(&groups[g][inGroup], *result))
+						c := &groups[g][inGroup]
+						runs[i] = new(r.report(c, *result))
+						partings.add(c.Scenario, endedRun{i, result.Run, runs[i]})
+						if total == 1 {
+							r.addOwnParting(c, result.Run, runs[i])
+						}
 						reviews[i] = Review(*result)
 						reviews[i].AddInputs(r.Inputs, result.Run)
 					}

@@ -76,12 +76,7 @@ func recordOf(r *run.Result, schedule []engine.Fault) *record.Record {
 		if _, ok := c.Demand.(*check.Eventually); ok && failed(r, c.Name) {
 			s.Unconverged = true
 		}
-		source := c.Demand.Traits().Condition.Source
-		if source == "" || !c.MadeFor(r.Variant) {
-			continue
-		}
-		// The expression compiled when the scenario was loaded, so this cannot fail.
-		if program, err := compileCondition(r.Scenario.Simulator().Catalog().Env, source); err == nil {
+		if program := conditionOf(r.Scenario, c); program != nil && c.MadeFor(r.Variant) {
 			s.Conditions = append(s.Conditions, record.Condition{Check: c.Name, Program: program})
 		}
 	}
@@ -93,11 +88,18 @@ type conditionKey struct {
 	source string
 }
 
-// conditionPrograms caches compileCondition, because every variant of a scenario records the same conditions.
+// conditionPrograms caches conditionOf, because every variant of a scenario records the same conditions.
 var conditionPrograms memo.Memo[conditionKey, *expr.Program]
 
-func compileCondition(env *expr.Env, source string) (*expr.Program, error) {
-	return conditionPrograms.Get(conditionKey{env, source}, func() (*expr.Program, error) { return env.Compile(source) })
+// conditionOf returns the expression of a check, or nil if it has none.
+func conditionOf(sc *run.LoadedScenario, c *check.Check) *expr.Program {
+	env, source := sc.Simulator().Catalog().Env, c.Demand.Traits().Condition.Source
+	if source == "" {
+		return nil
+	}
+	// The expression compiled when the scenario was loaded, so this cannot fail.
+	program, _ := conditionPrograms.Get(conditionKey{env, source}, func() (*expr.Program, error) { return env.Compile(source) })
+	return program
 }
 
 func failed(r *run.Result, name string) bool {

@@ -17,6 +17,7 @@ func (r *PlanRunner) Show(w io.Writer, c *scenariofiles.PlannedRun, o timeline.O
 	run.Exchanges = o.Code
 	result := *r.evaluate(context.Background(), c, run)
 	shown := r.report(c, result)
+	r.addOwnParting(c, result.Run, &shown)
 	r.addWarnings([]*page.Run{&shown}, []checklint.Review{Review(result)})
 	return shown.Result, timeline.Print(w, result.Run.Trace, o)
 }
