@@ -140,6 +140,17 @@ passed() {
 @test "the page opens with summary, matrix and a timeline" { passed opens; }
 @test "the first screen has the featured bugs with their timelines, in both themes" { passed opens-on-the-featured-bugs; }
 @test "a featured bug fits a phone, and leads to the comparison with its fix" { passed leads-from-a-featured-bug-to-its-fix; }
+@test "a card and its timeline mark where the failing run parts from the fixed one" { passed marks-where-the-runs-part; }
+@test "the matrix is filtered by name, controller, variant and verdict, and the address keeps the filter" { passed filters-the-matrix; }
+@test "Back returns to the same position, and a link leads back to the cards" { passed returns-to-the-position; }
+@test "a reload keeps a selected reconcile, an event of the second run, and the options" { passed reloads-the-view; }
+@test "another run opens without a selection" { passed forgets-the-selection; }
+@test "a comparison draws the passing state in green, and its labels do not overlap" { passed draws-a-comparison; }
+@test "an arrow key in the list of variants keeps the focus" { passed compares-by-keyboard; }
+@test "the names of the scenarios stay while the matrix scrolls sideways" { passed keeps-the-names; }
+@test "on a phone, a button and Escape close the details" { passed closes-the-details; }
+@test "the arrows of each timeline have heads of their own" { passed draws-arrow-heads; }
+@test "a link to an event or a second run that the report lacks gets a notice" { passed notices-bad-links; }
 @test "a cell of the matrix opens its run" { passed opens-a-run-from-the-matrix; }
 @test "every process, informer and queue has its lane" { passed lanes; }
 @test "each replica has its own lane, and a stolen lease is not shown as a dropped key" { passed replicas; }

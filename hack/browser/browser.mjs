@@ -34,3 +34,6 @@ export async function launch(options = {}) {
     },
   };
 }
+
+// ready waits until a report shows what its URL names.
+export const ready = (page) => page.waitForFunction(() => document.body.dataset.ready === (location.hash || '#'));

@@ -87,6 +87,7 @@ export const objectChecks = {
     const shared = /after (\d+)/.exec(await page.textContent('.parted h4'))[1];
     assert.deepEqual(await page.locator('.parted th').allTextContents(), ['With faults: the test fails', 'Without faults: the test passes']);
     assert.match(await page.textContent('.parted .expected .differs'), /controller: sees ADDED Secret default\/quay/);
+    assert.equal(await page.getByText('Analysis and call stacks').count(), 0, 'the analysis would only repeat the effect');
     assert.deepEqual(await serious(page), []);
     await shot(page, 'parting-finding');
 
@@ -96,7 +97,7 @@ export const objectChecks = {
     assert.match(await page.textContent('#parting h3'), new RegExp(`after ${shared} identical steps`), 'the comparison parts at the same step');
     assert.deepEqual(await page.locator('.endings summary').allTextContents(), ['ServiceAccount default/builder']);
     assert.match(await page.textContent('.endings .pair'), /with faults: created at .* by test at .*without faults: changed at .* by controller registry at .*accounts\.go:\d+/);
-    assert.deepEqual(await page.locator('.endings .del').allTextContents(), ['- imagePullSecrets:', '- - name: quay']);
+    assert.deepEqual(await page.locator('.endings .add').allTextContents(), ['+ imagePullSecrets:', '+ - name: quay']);
     assert.deepEqual(await serious(page), []);
     await shot(page, 'parting', { fullPage: true });
   },

@@ -1,5 +1,5 @@
-// Runs the checks of checks.mjs, featured.mjs, search.mjs, tests.mjs and objects.mjs in one browser. It writes a file named after each
-// check, which is empty if the check passed and holds the error otherwise. A nightly check runs only if it is named.
+// Runs the checks of checks.mjs, featured.mjs, navigation.mjs, search.mjs, tests.mjs and objects.mjs in one browser. It writes a file
+// named after each check, which is empty if the check passed and holds the error otherwise. A nightly check runs only if it is named.
 // usage: node run.mjs PAGES OUTCOMES SCREENSHOTS [CHECK...]
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { launch } from './browser.mjs';
 import { checks, nightlyChecks } from './checks.mjs';
 import { featuredChecks } from './featured.mjs';
+import { navigationChecks } from './navigation.mjs';
 import { objectChecks } from './objects.mjs';
 import { nightlySearchChecks, searchChecks } from './search.mjs';
 import { nightlyTestChecks, testChecks } from './tests.mjs';
@@ -15,7 +16,7 @@ const [pages, outcomes, screenshots] = process.argv.slice(2, 5).map((p) => resol
 const chosen = process.argv.slice(5);
 for (const folder of [outcomes, screenshots]) mkdirSync(folder, { recursive: true });
 
-const usual = { ...checks, ...featuredChecks, ...searchChecks, ...testChecks, ...objectChecks };
+const usual = { ...checks, ...featuredChecks, ...navigationChecks, ...searchChecks, ...testChecks, ...objectChecks };
 const all = { ...usual, ...nightlyChecks, ...nightlySearchChecks, ...nightlyTestChecks };
 const due = chosen.length ? chosen : Object.keys(usual);
 

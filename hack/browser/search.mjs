@@ -3,11 +3,11 @@
 // of the operator's source) and "differs" (explore, with markup in the name and a field of an object).
 import assert from 'node:assert/strict';
 import { assertFits, assertIntact, serious } from './asserts.mjs';
+import { ready } from './browser.mjs';
 
 const MARKUP = '</textarea></script><img src=x onerror=window.broken=1>';
 const DESKTOP = { width: 1400, height: 900 }, PHONE = { width: 390, height: 844 };
 
-const ready = (page) => page.waitForFunction(() => document.body.dataset.ready === location.hash);
 
 // press activates an element with the keyboard.
 async function press(locator) {

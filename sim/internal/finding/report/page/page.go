@@ -120,11 +120,26 @@ type view struct {
 // ShowsTests reports whether the runs are the tests of a plain vmreplay test. The page then begins with the viewer.
 func (v view) ShowsTests() bool { return len(v.Runs) > 0 && v.Runs[0].IsTest }
 
+// HasSeveralRows reports whether the matrix has anything to filter.
+func (v view) HasSeveralRows() bool {
+	return slices.ContainsFunc(v.Runs, func(e entry) bool { return e.row() != v.Runs[0].row() })
+}
+
+// Variants returns the columns of all blocks of the matrix, each once.
+func (v view) Variants() (all []string) {
+	for _, e := range v.Runs {
+		if !slices.Contains(all, e.Variant) {
+			all = append(all, e.Variant)
+		}
+	}
+	return all
+}
+
 //go:embed assets
 var assets embed.FS
 
 // scripts are the page's JavaScript files, in dependency order.
-var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "revisions", "objects", "list", "compare", "url", "preview", "source", "search", "main"}
+var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "parting", "matrix", "view", "details", "revisions", "objects", "list", "compare", "url", "preview", "source", "search", "main"}
 
 var script = sync.OnceValue(func() template.JS {
 	var b strings.Builder
@@ -143,7 +158,7 @@ var style = sync.OnceValue(func() template.CSS {
 var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
 	// a name cannot be disguised.
-	funcs := template.FuncMap{"visible": report.Printable, "count": render.Plural, "split": strings.Split}
+	funcs := template.FuncMap{"visible": report.Printable, "count": render.Plural}
 	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html"), asset("tests.html"), asset("featured.html")))))
 })
 
@@ -186,6 +201,11 @@ type entry struct {
 	Bundle      int          `json:"bundle"` // the index of the bundle that holds the run's timeline, or -1
 	// Operators are the processes whose lanes come first. They are set only for a finding of a search, and for a suite.
 	Operators []string `json:"operators,omitempty"`
+	// Mark and PartingText show Result.Parting.
+	Mark        *report.PartingMark `json:"mark,omitempty"`
+	PartingText string              `json:"partingText,omitempty"`
+	// Found holds the values that the first failed check reads when it fails.
+	Found []string `json:"-"`
 	// Test is set for a test of a plain run.
 	Test *testEntry `json:"test,omitempty"`
 }
@@ -211,6 +231,13 @@ func newEntry(i int, r Run) entry {
 	e := entry{
 		Result: r.Result, Index: i, Description: strings.Join(strings.Fields(r.Description), " "), Verdict: colour(r.Result), Note: "as expected", Why: r.Why,
 		Virtual: time.Duration(r.VirtualSeconds * float64(time.Second)).Round(time.Millisecond).String(), Hash: fmt.Sprintf("%016x", r.Hash),
+	}
+	if r.Parting != nil {
+		e.Mark = &r.Parting.Mark
+		e.PartingText = r.PartingText()
+	}
+	if r.Featured && r.Record != nil {
+		e.Found = valuesAtFailure(r.Record)
 	}
 	if r.IsTest {
 		e.Test = &testEntry{Checks: r.Checks}

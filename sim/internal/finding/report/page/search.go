@@ -129,3 +129,11 @@ func (f *findingView) SourceLines() (all []sourceLine) {
 	}
 	return all
 }
+
+// Analysis returns the finding's details, or nil if they only repeat its effect, as the short message of a test does.
+func (f *findingView) Analysis() []string {
+	if strings.Contains(report.OneLine(strings.Join(f.Effect, " ")), report.OneLine(strings.Join(f.Details, " "))) {
+		return nil
+	}
+	return f.Details
+}

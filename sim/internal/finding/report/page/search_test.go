@@ -17,7 +17,7 @@ func searchPage(t *testing.T, text string) string {
 	t.Helper()
 	texts := []string{text}
 	bug := overview.PageFinding{
-		Number: 1, ID: "new", Title: text, Rank: text, Check: text, Trigger: texts, Effect: texts, Cause: texts, Notes: texts, Also: texts, Details: texts,
+		Number: 1, ID: "new", Title: text, Rank: text, Check: text, Trigger: texts, Effect: texts, Cause: texts, Notes: texts, Also: texts, Details: []string{"details " + text},
 		Source: &overview.PageExcerpt{File: text, Function: text, First: 1, Marked: 1, Lines: texts}, Replay: text, Debug: text, Markdown: text,
 	}
 	doubtful, known := bug, bug

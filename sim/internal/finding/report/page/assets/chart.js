@@ -4,6 +4,8 @@
 const NEAR = 6, TOP = 40;
 
 class Chart {
+  static count = 0;
+
   constructor(name, record, options) {
     this.record = record;
     this.options = options; // { run, mode, filter, arrows, captions, select, moved }
@@ -11,6 +13,7 @@ class Chart {
     this.surface = el('div', { class: 'surface', tabindex: 0, role: 'group', 'aria-label': `Timeline of ${options.run}. Arrow keys move between events, plus and minus zoom, and zero shows the whole run.` }, this.svg);
     this.root = el('div', { class: 'chart' }, name ? el('div', { class: 'name' }, name) : null, this.surface);
     this.selected = null;
+    this.id = ++Chart.count;
     this.rebuild();
     this.fit();
     this.listen();
@@ -72,14 +75,17 @@ class Chart {
     this.place();
     this.svg.setAttribute('height', this.height);
     this.svg.setAttribute('viewBox', `0 0 ${this.width} ${this.height}`);
-    const clip = svg('clipPath', { id: this.clipID ||= `clip-${Chart.count = (Chart.count || 0) + 1}` }, svg('rect', { x: this.gutter, y: 0, width: this.width - this.gutter, height: this.height }));
-    const inside = svg('g', { 'clip-path': `url(#${this.clipID})` }, this.ticks(), this.parts(), this.lanes.map((l) => this.lane(l)), this.arrows(), this.violations(), this.selection());
-    this.svg.replaceChildren(svg('defs', {}, clip, head('accent'), head('bad')), this.labels(), inside);
+    const clip = svg('clipPath', { id: `clip-${this.id}` }, svg('rect', { x: this.gutter, y: 0, width: this.width - this.gutter, height: this.height }));
+    const inside = svg('g', { 'clip-path': this.url('clip') }, this.ticks(), this.parts(), this.lanes.map((l) => this.lane(l)), partingShapes(this), this.arrows(), this.violations(), this.selection());
+    this.svg.replaceChildren(svg('defs', {}, clip, head('accent', this.id), head('bad', this.id)), this.labels(), inside, partingLabel(this) ?? '');
   }
+
+  // url refers to one of the chart's own definitions. Those of another chart have no effect while that chart is hidden.
+  url(name) { return `url(#${name}-${this.id})`; }
 
   // place computes the vertical position of each lane.
   place() {
-    let y = TOP, group = null;
+    let y = TOP + (this.record.parting || this.options.besideParting ? PARTING_ROW : 0), group = null;
     this.groups = [];
     this.top = new Map();
     for (const l of this.lanes) {
@@ -92,7 +98,7 @@ class Chart {
       this.top.set(l.index, l);
       y += l.height;
     }
-    this.height = y + 8;
+    this.height = y + (this.options.part === undefined ? 8 : 22); // the label of the first difference is below the lanes
   }
 
   labels() {
@@ -109,8 +115,8 @@ class Chart {
       const x = this.x(u);
       // At the right edge a label goes to the left of its line, so skip it if it would overlap the
       // previous label.
-      if (i > 0 && x > this.width - 50 && x - this.x(all[i - 1][0]) < 150) return [];
-      return [svg('line', { class: 'tick', x1: x, x2: x, y1: TOP - 4, y2: this.height }), svg('text', { x: x > this.width - 50 ? x - 3 : x + 3, y: TOP - 8, class: 'soft', 'text-anchor': x > this.width - 50 ? 'end' : 'start' }, span(at))];
+      if (i > 0 && x > this.width - 64 && x - this.x(all[i - 1][0]) < 150) return [];
+      return [svg('line', { class: 'tick', x1: x, x2: x, y1: TOP - 4, y2: this.height }), svg('text', { x: x > this.width - 64 ? x - 3 : x + 3, y: TOP - 8, class: 'soft', 'text-anchor': x > this.width - 64 ? 'end' : 'start' }, span(at))];
     }).flat();
   }
 
@@ -226,7 +232,7 @@ class Chart {
     const start = this.spot(write && from.changes ? from.changes[0].lane : from.lane, u);
     const a = write ? null : this.record.attempts[l.to];
     const end = write ? this.spot(this.record.steps[l.to].lane, this.scale.step(l.to)) : this.spot(a.lane, this.scale.between(a.firstStep, a.from), true);
-    return start && end && svg('path', { class: cls, d: bow(start, end), 'marker-end': cls === 'arrow faint' ? null : 'url(#head-accent)' });
+    return start && end && svg('path', { class: cls, d: bow(start, end), 'marker-end': cls === 'arrow faint' ? null : this.url('accent') });
   }
 
   missed(k, i, n) {
@@ -237,7 +243,7 @@ class Chart {
     const room = 7.2 * says.length, left = end[0] + room > this.width && end[0] - room > this.gutter;
     const at = left ? end[0] : Math.max(this.gutter + 4, Math.min(end[0], this.width - room));
     const label = n === 0 && svg('text', { class: 'bad', x: at, y: this.top.get(k.lane).y + 16, 'text-anchor': left ? 'end' : 'start' }, says);
-    return [svg('path', { class: 'arrow dropped', d: bow(start, end), 'marker-end': 'url(#head-bad)' }), label];
+    return [svg('path', { class: 'arrow dropped', d: bow(start, end), 'marker-end': this.url('bad') }), label];
   }
 
   violations() {
@@ -259,19 +265,25 @@ class Chart {
     if (this.options.part === undefined) return null;
     const u = this.options.part < this.record.steps.length ? this.scale.step(this.options.part) - 0.4 : this.scale.last;
     const x = this.x(u), right = x - this.gutter < 110;
-    return [svg('line', { class: 'part', x1: x, x2: x, y1: 4, y2: this.height }), svg('text', { class: 'warn', x: x + (right ? 4 : -4), y: 12, 'text-anchor': right ? 'start' : 'end' }, 'first difference')];
+    return [svg('line', { class: 'part', x1: x, x2: x, y1: 4, y2: this.height }), svg('text', { class: 'warn', x: x + (right ? 4 : -4), y: this.height - 6, 'text-anchor': right ? 'start' : 'end' }, 'first difference')];
   }
 
   selection() {
     const s = this.selected;
     if (!s) return null;
     if (s.sort === 'attempt') {
-      const l = this.lanes.find((x) => x.index === this.record.attempts[s.index].lane), a = l && l.attempts.find((x) => x.index === s.index);
-      return a && svg('rect', { class: 'sel', x: this.x(a.u) - 2, y: l.y + l.bar - 2 + a.row * ROW, width: Math.max(7, this.x(a.to) - this.x(a.u) + 4), height: 15, rx: 3 });
+      const box = this.attemptBox(s.index);
+      return box && svg('rect', { class: 'sel', ...box });
     }
     const thing = (s.sort === 'step' ? this.record.steps : this.record.notes)[s.index];
     const spot = this.spot(thing.lane, s.sort === 'step' ? this.scale.step(s.index) : this.scale.between(thing.after, thing.at));
     return spot && svg('circle', { class: 'sel', cx: spot[0], cy: spot[1], r: 9 });
+  }
+
+  // attemptBox returns the rectangle around an attempt, or undefined if a filter hides the attempt.
+  attemptBox(index) {
+    const l = this.top.get(this.record.attempts[index].lane), a = l?.attempts.find((x) => x.index === index);
+    return a && { x: this.x(a.u) - 2, y: l.y + l.bar - 2 + a.row * ROW, width: Math.max(7, this.x(a.to) - this.x(a.u) + 4), height: 15, rx: 3 };
   }
 
   // select highlights an event and scrolls it into view.
@@ -344,6 +356,6 @@ function bow([x1, y1], [x2, y2]) {
   return `M${x1.toFixed(1)} ${y1.toFixed(1)}C${x1.toFixed(1)} ${(y1 + dy).toFixed(1)} ${x2.toFixed(1)} ${(y2 - dy).toFixed(1)} ${x2.toFixed(1)} ${y2.toFixed(1)}`;
 }
 
-function head(name) {
-  return svg('marker', { id: `head-${name}`, viewBox: '0 0 8 8', refX: 6, refY: 4, markerWidth: 7, markerHeight: 7, orient: 'auto' }, svg('path', { class: `head-${name}`, d: 'M0 0L8 4L0 8Z' }));
+function head(name, chart) {
+  return svg('marker', { id: `${name}-${chart}`, viewBox: '0 0 8 8', refX: 6, refY: 4, markerWidth: 7, markerHeight: 7, orient: 'auto' }, svg('path', { class: `head-${name}`, d: 'M0 0L8 4L0 8Z' }));
 }

@@ -67,10 +67,12 @@ function differentEndings(a, b, masks) {
 
 function endings(a, b, masks) {
   const all = differentEndings(a, b, masks), names = [distinctName(a, b), distinctName(b, a)];
+  // A diff draws added lines in green, so they are those of the run that passes.
+  const added = b.verdict === 'green' && a.verdict !== 'green' ? 1 : 0;
   if (!all.length) return el('p', { class: 'soft endings' }, 'The objects that the runs write end alike.');
-  const side = (x, i) => el('div', {}, el('b', {}, `${'+-'[i]} ${names[i]}`), ': ', x.writes[i] ? writeLine(x.writes[i]) : 'never exists', x.deleted[i] ? ', and deleted later' : '');
+  const side = (x, i) => el('div', {}, el('b', {}, `${i === added ? '+' : '-'} ${names[i]}`), ': ', x.writes[i] ? writeLine(x.writes[i]) : 'never exists', x.deleted[i] ? ', and deleted later' : '');
   const entry = (x, i) => el('details', { open: i === 0 }, el('summary', {}, x.name), el('div', { class: 'pair' }, side(x, 0), side(x, 1)),
-    x.differs ? el('div', { class: 'yaml mono', tabindex: 0, role: 'region', 'aria-label': `Last revisions of ${x.name}` }, diffRows(bounded(shown(diffLines(x.lines[1], x.lines[0]))))) : null);
+    x.differs ? el('div', { class: 'yaml mono', tabindex: 0, role: 'region', 'aria-label': `Last revisions of ${x.name}` }, diffRows(bounded(shown(diffLines(x.lines[1 - added], x.lines[added]))))) : null);
   const more = all.length - MAX_ENDINGS;
   return el('div', { class: 'endings' }, el('h4', {}, `${counted(all.length, 'object')} with different endings`), all.slice(0, MAX_ENDINGS).map(entry), more > 0 ? el('p', { class: 'soft' }, `and ${more} more`) : null);
 }

@@ -17,18 +17,24 @@ async function load(index) {
   const run = pack.runs[index];
   if (run.record || run.bundle < 0) return run;
   const bundle = await openBundle(run.bundle);
+  if (run.record) return run; // a card and the viewer may load the same run at once
   const own = bundle.runs[run.index];
   const record = { end: own.end, lanes: bundle.lanes, blobs: bundle.blobs, operators: run.operators || [], objects: own.objects || {} };
   for (const [name, pairs] of Object.entries(own.lists)) record[name] = rows(bundle.lists[name], pairs);
   run.record = prepare(record);
+  record.parting = locateParting(run, record);
+  record.culprit = [run, ...otherRuns(run)].find((x) => x.mark)?.mark.process; // all variants have their lanes in one order
   return run;
 }
+
+// otherRuns returns the runs that a run can be compared with.
+function otherRuns(run) { return pack.runs.filter((x) => !x.test && x.path === run.path && x !== run); }
 
 // openBundle unpacks a bundle. It caches the last one, because the next run to be opened is usually
 // another variant of the same scenario.
 async function openBundle(number) {
   if (pack.opened !== number) {
-    pack.bundle = await unpack(byID(`bundle-${number}`));
+    pack.bundle = unpack(byID(`bundle-${number}`));
     pack.opened = number;
   }
   return pack.bundle;

@@ -1,18 +1,23 @@
 // Details is the panel that describes the selected event.
 class Details {
   constructor(go, unmasked) {
-    this.go = go; // selects another event
+    this.go = go; // selects another event, or none
     this.unmasked = unmasked; // is called when the masks have changed
     this.raw = false;
     this.body = el('div', { class: 'details', tabindex: 0, role: 'region', 'aria-label': 'Details of the selected event' });
     this.mask = el('button', { type: 'button', 'aria-pressed': 'false', id: 'unmask', title: 'managedFields, resourceVersion, uid, generation and time stamps', onclick: () => this.unmask() }, 'Show masked fields');
-    this.root = el('div', { class: 'panel' }, el('h3', {}, 'Details'), this.body);
+    const close = el('button', { type: 'button', id: 'close', title: 'Escape', onclick: () => this.go(null) }, 'Close');
+    this.root = el('div', { class: 'panel' }, el('h3', { class: 'closable' }, 'Details', close), this.body);
     this.show(null, null);
   }
 
+  setRaw(raw) {
+    this.raw = raw;
+    this.mask.setAttribute('aria-pressed', String(raw));
+  }
+
   unmask() {
-    this.raw = !this.raw;
-    this.mask.setAttribute('aria-pressed', String(this.raw));
+    this.setRaw(!this.raw);
     this.show(this.record, this.selected);
     this.unmasked();
   }
@@ -43,6 +48,7 @@ class Details {
     return [
       el('h3', { class: 'mono' }, pointName(s)),
       this.facts([
+        ['the runs part', partingFact(r, 'step', s.i)],
         ['executed at', instant(s.at)],
         [s.verb === 'deliver' ? 'committed at' : 'sent at', s.at !== s.raised && s.process !== 'user' ? `${instant(s.raised)}, ${span(s.at - s.raised)} earlier` : ''],
         ['result', s.outcome], ['resourceVersion', s.version || ''],
@@ -118,6 +124,7 @@ class Details {
     return [
       el('h3', { class: 'mono' }, `${k.process}: ${k.name}, attempt ${a.number} (queue ${k.queue})`),
       this.facts([
+        ['the runs part', partingFact(r, 'attempt', a.i)],
         ['from', instant(a.from)], ['to', instant(a.to)], ['took', span(a.to - a.from)],
         ['back-off before', a.delay ? `${span(a.delay)}${a.cap ? `, at most ${span(a.cap)}` : ''}` : ''],
         ['result', RESULTS[a.result]], ['final state', k.fate],

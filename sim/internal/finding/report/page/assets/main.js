@@ -6,33 +6,36 @@ dark.addEventListener('change', () => theme(dark.matches ? 'dark' : 'light'));
 byID('theme').addEventListener('click', () => theme(root.dataset.theme === 'dark' ? 'light' : 'dark'));
 
 const viewer = new Viewer();
+const matrix = new MatrixFilter(() => {
+  if (parseHash(location.hash).anchor) viewer.updateURL();
+  else viewer.replaceHash(`#${formatQuery(matrix.query())}`);
+});
 byID('skip')?.addEventListener('click', () => {
   byID('viewer').scrollIntoView({ block: 'start' });
   byID('viewer-title')?.focus({ preventScroll: true });
 });
 
-// The page of `vmreplay watch` reloads itself, so the viewer's settings are kept in sessionStorage.
-const STORAGE_KEY = 'vmreplay-shown';
-if (document.body.dataset.live) Object.assign(viewer.state, JSON.parse(sessionStorage.getItem(STORAGE_KEY) || '{}'));
-
 // openFromURL shows the run that the URL names, or else the default run.
-function openFromURL(first) {
+async function openFromURL(first) {
   if (searchPage && showOverview(first)) return;
-  const to = parseHash(location.hash);
-  showFeatured(!to);
-  const lost = to && to.run < 0 ? to.anchor : '';
-  viewer.open(to && !lost ? to : { run: worst(), other: -1, filter: {} }, lost).then(() => {
-    if (to && !first) byID('viewer-title').focus({ preventScroll: true });
-    if (to) byID('viewer').scrollIntoView({ block: 'start' });
-    document.body.dataset.ready = location.hash || '#';
-  });
+  const to = parseHash(location.hash), isComparing = document.activeElement?.id === 'compare';
+  matrix.restore(to.asked);
+  if (first || !to.anchor) showFeatured(!to.anchor);
+  // After Back or Forward, the browser restores the position. That is right only if the page above it is as it was.
+  const hasCards = byID('featured')?.hidden === false, isRestored = !first && !searchPage && history.state?.hasCards === hasCards;
+  history.replaceState({ hasCards }, '');
+  await viewer.open(to, usualRun());
+  if (to.anchor && !first) byID(isComparing && byID('compare') ? 'compare' : 'viewer-title').focus({ preventScroll: true });
+  if (to.anchor && !isRestored && !isComparing) byID('viewer').scrollIntoView({ block: 'start' });
+  if (!to.anchor && first && matrix.query().length) byID('matrix').scrollIntoView({ block: 'start' });
+  document.body.dataset.ready = location.hash || '#';
 }
 
-// worst returns the default run: the first unexpected one, else the first that failed.
-function worst() {
-  const by = (test) => pack.runs.findIndex(test);
-  const surprise = by((r) => r.surprise), red = by((r) => r.verdict !== 'green');
-  return surprise >= 0 ? surprise : Math.max(0, red);
+// usualRun returns the default run: the first unexpected one, else the first featured bug, else the first that failed.
+function usualRun() {
+  const featured = document.querySelector('#featured .preview')?.hash;
+  const tests = [(r) => r.surprise, (r) => `#${r.anchor}` === featured, (r) => r.verdict !== 'green'];
+  return tests.map((test) => pack.runs.findIndex(test)).find((index) => index >= 0) ?? 0;
 }
 
 loadIndex().then(() => {
@@ -46,7 +49,7 @@ if (document.body.dataset.live) {
     for (;;) {
       try {
         const answer = await fetch(document.body.dataset.live, { cache: 'no-store' });
-        if (answer.status === 205) { viewer.updateURL(); sessionStorage.setItem(STORAGE_KEY, JSON.stringify(viewer.state)); location.reload(); return; }
+        if (answer.status === 205) { viewer.updateURL(); location.reload(); return; }
         if (!answer.ok) throw new Error(String(answer.status));
       } catch { await new Promise((done) => setTimeout(done, 1000)); }
     }

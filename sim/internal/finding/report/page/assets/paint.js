@@ -48,7 +48,8 @@ function arrange(record, scale, filter) {
     // A bar starts before its mark, so the visible bars are found by where they end.
     for (const part of [l.marks, l.attempts]) part.sort((x, y) => x.u - y.u);
   }
-  const rank = (l) => (l.lane.process === pack.user ? 0 : record.operators.includes(l.lane.process) ? 1 : 2);
+  const groups = [[pack.user], record.operators, [''], [record.culprit]]; // the API server has no process name
+  const rank = (l) => [...groups, [l.lane.process]].findIndex((group) => group.includes(l.lane.process));
   return lanes.filter((l) => l.marks.length || l.attempts.length).sort((a, b) => rank(a) - rank(b));
 }
 

@@ -2,7 +2,8 @@
 // around the steps that caused the failure.
 const MAX_PREVIEWS = 6; // more would make the page slow to open
 
-// showFeatured shows or hides the cards of the featured bugs. They introduce the page, so a link to a run skips them.
+// showFeatured shows or hides the cards of the featured bugs. They introduce the page, so a page that opens on a run skips them.
+// They stay once they are shown, because the positions in the browser's history would otherwise be wrong.
 function showFeatured(isShown) {
   const section = byID('featured');
   if (!section) return;
@@ -32,14 +33,17 @@ function preview(run) {
   return chart.root;
 }
 
-// wholeRun draws a featured bug from its start to the failed check. To stay small, it has only the scenario's events, the
-// writes in the API server, and the lanes of the process that has a decisive step, if there is one.
+// wholeRun draws a featured bug from its start to the failed check. To stay small, it has only the scenario's events and the
+// lanes of the process at fault, with the watches of the kinds that those events write. Of the API server's writes, it has
+// those of the kind in which the runs part, or else all.
 function wholeRun(run) {
-  const r = run.record, process = r.steps[decisiveSteps(r)[0]]?.process;
+  const r = run.record, process = r.parting?.process ?? r.steps[decisiveSteps(r)[0]]?.process;
+  const watched = new Set(r.steps.filter((s) => s.process === pack.user || s.missed || s.i === r.parting?.event).map((s) => s.kind));
+  const isTelling = (s) => s.verb !== 'deliver' || watched.has(s.kind);
   return stillChart(run, {
     any: true,
-    change: () => true,
-    step: (s) => s.process === pack.user || s.process === process,
+    change: (c) => !r.parting || c.kind === r.parting.kind,
+    step: (s) => s.process === pack.user || (s.process === process && isTelling(s)),
     note: () => false,
     attempt: (a) => a.k.process === process,
   }, { captions: true }).root;

@@ -10,7 +10,7 @@ function showOverview(first) {
   byID('overview').hidden = isRun;
   byID('back').hidden = !isRun;
   document.querySelector('main').classList.toggle('search', !isRun);
-  if (isRun) { linkBack(parseHash(location.hash)?.anchor); return false; }
+  if (isRun) { linkBack(parseHash(location.hash).anchor); return false; }
   viewer.close();
   const [, id, line] = /^(.*?)(?:-L(\d+))?$/.exec(name);
   const part = id && byID(id);

@@ -2,28 +2,34 @@
 class Viewer {
   constructor() {
     this.root = byID('viewer');
-    this.state = { mode: 'compact', process: '', kind: '', object: '', logs: true, arrows: false };
+    this.state = { ...DEFAULT_OPTIONS };
     this.details = new Details((s) => this.select(s), () => this.unmasked());
     this.objects = new ObjectsPanel((s) => this.select(s), this.details);
     this.list = new List((s) => this.select(s));
+    addEventListener('keydown', (e) => { if (e.key === 'Escape' && this.selected && !e.target.matches('input')) this.select(null); });
   }
 
   // open shows what a URL names: a run, optionally a second run to compare it with, and a selected
-  // event. lost is the name of a requested run that this report does not contain.
-  async open({ run: index, other, filter, moment }, lost) {
-    const token = (this.token = {});
-    const run = await load(index), second = other < 0 ? null : await load(other);
+  // event. usual is the index of the run to show if the URL names none of this report.
+  async open(to, usual) {
+    const token = (this.token = {}), isLost = to.run < 0;
+    const run = await load(isLost ? usual : to.run), second = isLost || to.other < 0 ? null : await load(to.other);
     if (token !== this.token) return; // a different run was requested in the meantime
     this.run = run;
-    this.second = second && second.record ? second : null;
-    this.selected = null;
-    this.lost = lost;
+    this.second = second?.record ? second : null;
+    this.activate(null);
     this.named = location.hash;
-    Object.assign(this.state, filter);
+    this.state = to.options;
+    const side = to.moment?.startsWith(SECOND) ? 1 : 0, record = [run, this.second][side]?.record;
+    const moment = isLost ? '' : to.moment?.slice(side ? SECOND.length : 0);
+    const selected = moment && record && atMoment(record, moment);
+    this.notices = linkNotices(to, this.second, moment && !selected);
+    this.details.setRaw(this.state.unmasked);
     this.details.show(null, null);
     this.objects.reset();
     this.draw();
-    if (moment && run.record) this.select(atMoment(run.record, moment), this.charts[0]);
+    this.list.box.scrollTop = 0;
+    if (selected) this.select(selected, this.charts[side]);
     for (const cell of document.querySelectorAll('.cell')) cell.classList.toggle('open', cell.getAttribute('href') === `#${run.anchor}`);
   }
 
@@ -44,17 +50,25 @@ class Viewer {
   updateURL() {
     clearTimeout(this.urlTimer);
     if (location.hash !== this.named) return; // the user followed a link, whose target is about to open
-    const moment = this.selected && (!this.active || this.active === this.charts[0]) ? momentOf(this.run.record, this.selected) : '';
-    history.replaceState(null, '', formatHash(this.run, this.second, this.state, moment));
-    document.body.dataset.ready = this.named = location.hash;
+    const side = this.active?.run === this.second ? SECOND : '';
+    this.replaceHash(formatHash(this.run, this.second, this.state, this.selected ? side + momentOf(this.active.record, this.selected) : ''));
+  }
+
+  // replaceHash changes the URL without opening anything.
+  replaceHash(hash) {
+    history.replaceState(history.state, '', hash);
+    this.named = location.hash;
+    document.body.dataset.ready = location.hash || '#';
   }
 
   draw() {
     const run = this.run;
     this.root.hidden = false;
     const parts = [
-      this.lost ? el('p', { class: 'warn', id: 'lost' }, `This report has no run named ${this.lost}: its scenario or variant was renamed or not run. Another run is shown instead.`) : null,
+      byID('featured') ? el('p', { id: 'to-featured' }, el('a', { href: '#', onclick: () => scrollTo(0, 0) }, '↑ Back to the known bugs')) : null,
+      this.notices.length ? el('p', { class: 'warn', id: 'lost' }, this.notices.join(' ')) : null,
       this.title(run), run.description ? el('p', { id: 'about' }, run.description) : null, this.explanation(run),
+      partingNotice(run, this.second, this.state),
       leftOutNotice(run),
       (run.warnings || []).map((w) => el('p', { class: 'warn' }, `${w.file}:${w.line}: warning: ${w.message}`)),
     ].flat().filter(Boolean);
@@ -120,7 +134,7 @@ class Viewer {
     if (!kinds.includes(s.kind)) s.kind = '';
     if (!processes.includes(s.process)) s.process = '';
     const choose = (label, name, values) => el('label', {}, label, el('select', { id: name, onchange: set(name) }, option('', 'all', !s[name]), values.map((v) => option(v, v, v === s[name]))));
-    const others = pack.runs.filter((x) => !x.test && x.path === run.path && x.index !== run.index);
+    const others = otherRuns(run);
     const press = (id, text, title, does) => el('button', { type: 'button', id, title, onclick: does }, text);
     const dropped = r.keys.find((k) => k.missed && k.missed.length), broken = r.checks.some((c) => !c.ok);
     return el('div', { class: 'bar', role: 'group', 'aria-label': 'Timeline options' },
@@ -131,8 +145,9 @@ class Viewer {
       el('label', {}, 'Axis', el('select', { id: 'mode', onchange: set('mode') }, option('compact', 'idle time compressed', s.mode === 'compact'), option('linear', 'linear', s.mode === 'linear'))),
       el('span', { class: 'gap' }),
       others.length ? el('label', {}, 'Compare with', el('select', { id: 'compare', onchange: (e) => { location.hash = formatHash(run, pack.runs[e.target.value], this.state, ''); } }, option('', 'nothing', !this.second), others.map((x) => option(x.index, `${distinctName(x, run)} (${x.verdict})`, this.second === x)))) : null,
-      dropped ? press('dropped', 'Dropped event', 'go to the event that should have enqueued a key', () => this.goto(dropped.missed[0])) : null,
-      r.steps.filter((x) => x.race).map((x) => press(`race-${x.i}`, `Race: ${x.race}`, `go to ${pointName(x)}`, () => this.goto(x.i))),
+      r.parting ? press('to-parting', 'Where the runs part', r.parting.label, () => this.goto(partingSelection(r.parting))) : null,
+      dropped ? press('dropped', 'Dropped event', 'go to the event that should have enqueued a key', () => this.goto({ sort: 'step', index: dropped.missed[0] })) : null,
+      r.steps.filter((x) => x.race).map((x) => press(`race-${x.i}`, `Race: ${x.race}`, `go to ${pointName(x)}`, () => this.goto({ sort: 'step', index: x.i }))),
       broken ? press('violation', 'Violation', 'go to the first check that failed', () => this.violation()) : null,
       this.details.mask,
       press('zoom-in', '+', 'zoom in', () => this.zoom(1.6)), press('zoom-out', '−', 'zoom out', () => this.zoom(1 / 1.6)), press('fit', 'All', 'show all', () => this.fit()));
@@ -141,6 +156,7 @@ class Viewer {
   chart(run) {
     const c = new Chart(this.second ? `${run.scenario}, variant ${run.variant} (${run.verdict})` : '', run.record, {
       ...this.state, run: `${run.scenario}, variant ${run.variant}`, filter: makeFilter(this.state), part: this.part === undefined || this.part < 0 ? undefined : this.part,
+      besideParting: Boolean(this.run.record.parting || this.second?.record.parting),
       select: (s, chart) => this.select(s, chart), step: (by, chart) => this.step(by, chart), moved: (chart) => follow(chart, this.charts, this.part ?? -1),
     });
     c.run = run;
@@ -175,45 +191,58 @@ class Viewer {
 
   // unmasked redraws what shows objects, apart from the details.
   unmasked() {
+    this.state.unmasked = this.details.raw;
+    this.scheduleURLUpdate();
     if (this.second) byID('parting').replaceWith(parting(this.run, this.second, this.part, this.details));
     this.objects.draw();
   }
 
-  // select highlights an event in its chart, the list and the details panel.
+  // activate makes the list and the panels follow a chart, in which nothing is selected yet.
+  activate(chart) {
+    this.active = chart;
+    this.selected = null;
+    this.list.selected = null;
+  }
+
+  // select highlights an event in its chart, the list and the details panel. null selects nothing.
   select(s, chart) {
     const c = chart || (this.charts.includes(this.active) ? this.active : this.charts[0]);
-    if (c !== this.active) { this.active = c; this.selected = this.list.selected = null; this.refresh(); }
+    if (c !== this.active) { this.activate(c); this.refresh(); }
+    if (!s && this.details.root.contains(document.activeElement)) c.surface.focus({ preventScroll: true });
     this.selected = s;
     this.charts.forEach((x) => x.select(x === c ? s : null));
     this.list.select(s);
     this.details.show(c.record, s);
     this.showObjects(c);
     this.scheduleURLUpdate();
+    if (!s) return;
     const name = s.sort === 'step' ? pointName(c.record.steps[s.index]) : s.sort === 'note' ? noteLine(c.record.notes[s.index]) : c.record.attempts[s.index].k.name;
     announce(name);
   }
 
   step(by, chart) {
-    if (chart !== this.active) { this.active = chart; this.selected = this.list.selected = null; this.refresh(); }
+    if (chart !== this.active) { this.activate(chart); this.refresh(); }
     this.list.move(by);
   }
 
-  // goto selects a step of the first run, and clears any filter that hides it.
-  goto(index) {
-    const filter = makeFilter(this.state);
-    if (filter.any && !filter.step(this.run.record.steps[index])) {
+  // goto selects a step or an attempt of the first run, and clears any filter that hides it.
+  goto(s) {
+    const filter = makeFilter(this.state), r = this.run.record;
+    const isShown = s.sort === 'step' ? filter.step(r.steps[s.index]) : filter.attempt(r.attempts[s.index]);
+    if (!isShown) {
       Object.assign(this.state, { process: '', kind: '', object: '' });
       this.draw();
     }
-    this.select({ sort: 'step', index }, this.charts[0]);
+    this.select(s, this.charts[0]);
   }
 
   violation() {
-    const failed = this.charts[0].record.checks.filter((x) => !x.ok), at = Math.min(...failed.map((x) => x.at));
-    this.goto(Math.max(0, this.run.record.steps.findLastIndex((s) => s.at <= at)));
+    const r = this.run.record, [check] = r.checks.filter((x) => !x.ok).sort((a, b) => a.at - b.at), at = check.at;
+    const index = stepOfViolation(r, check);
+    this.goto({ sort: 'step', index });
     const c = this.charts[0];
     const u = c.scale.time(at), size = Math.min(c.to - c.from, c.scale.last / 3);
-    c.show(u - size * 0.6, u + size * 0.4);
+    c.show(Math.min(u - size * 0.6, c.scale.step(index) - size * 0.1), u + size * 0.4);
     follow(c, this.charts, this.part ?? -1);
     announce(`violated at ${span(at)}`);
   }
@@ -221,6 +250,23 @@ class Viewer {
   zoom(by) { this.charts[0].zoom(by); }
 
   fit() { if (this.second) align(this.charts, this.part); else this.charts[0].fit(); }
+}
+
+// stepOfViolation returns the step that explains a failed check. That is the write that violates it. A check that fails at
+// a deadline has none, and gets the step at which the runs part, or else the last change of a value that it reads.
+function stepOfViolation(r, check) {
+  const change = r.values.findLast((v) => v.check === check.name && v.step >= 0 && r.steps[v.step].at <= check.at)?.step;
+  if (r.steps[change]?.at === check.at) return change;
+  return r.parting?.step ?? change ?? Math.max(0, r.steps.findLastIndex((s) => s.at <= check.at));
+}
+
+// linkNotices returns a sentence for each part of a URL that the page cannot show.
+function linkNotices(to, second, lacksMoment) {
+  if (to.anchor && to.run < 0) return [`This report has no run named ${to.anchor}: its scenario or variant was renamed or not run. Another run is shown instead.`];
+  return [
+    to.anchor && to.otherAnchor && !second && `This report has no timeline of ${to.otherAnchor} to compare with.`,
+    lacksMoment && `The link names the event ${to.moment}, which this run does not have. Nothing is selected.`,
+  ].filter(Boolean);
 }
 
 // leftOutNotice says what the page lacks of a long run.
@@ -237,10 +283,11 @@ function leftOutNotice(run) {
 
 // legend explains the marks.
 function legend() {
-  const mark = (kind, cls, text) => el('span', {}, svg('svg', { viewBox: '0 0 16 12', 'aria-hidden': 'true' }, kind === 'gap' ? svg('rect', { class: 'gapbar', x: 0, y: 3, width: 16, height: 6 }) : kind === 'att' ? svg('rect', { class: `att ${cls}`, x: 1, y: 2, width: 14, height: 8, rx: 2 }) : kind === 'curve' ? svg('path', { class: 'curve', d: 'M0 11L6 9L10 5L15 1' }) : shape(kind, 8, 6, 4, { class: `m ${cls}` })), text);
+  const mark = (kind, cls, text) => el('span', {}, svg('svg', { viewBox: '0 0 16 12', 'aria-hidden': 'true' }, kind === 'gap' ? svg('rect', { class: 'gapbar', x: 0, y: 3, width: 16, height: 6 }) : kind === 'att' ? svg('rect', { class: `att ${cls}`, x: 1, y: 2, width: 14, height: 8, rx: 2 }) : kind === 'box' ? svg('rect', { class: cls, x: 3, y: 1, width: 10, height: 10, rx: 2 }) : kind === 'curve' ? svg('path', { class: 'curve', d: 'M0 11L6 9L10 5L15 1' }) : shape(kind, 8, 6, 4, { class: `m ${cls}` })), text);
   return el('div', { class: 'keys' },
     mark('square', 'store ADDED', 'created'), mark('square', 'store MODIFIED', 'changed'), mark('square', 'store DELETED', 'deleted'),
     mark('circle', 'read', 'read'), mark('diamond', 'write', 'write'), mark('triangle', 'call', 'call'), mark('circle', 'failed', 'failed'), mark('diamond', 'user', 'scenario event'),
     mark('gap', '', 'cache is stale'), mark('circle', 'deliver', 'event reaches the cache'), mark('circle', 'missed', 'enqueued nothing'),
-    mark('att', 'finished', 'reconcile'), mark('att', 'retry', 'requeued'), mark('att', 'dropped', 'dropped'), mark('curve', '', 'back-off, up to its cap'), mark('bolt', 'bolt', 'injected fault'));
+    mark('att', 'finished', 'reconcile'), mark('att', 'retry', 'requeued'), mark('att', 'dropped', 'dropped'), mark('curve', '', 'back-off, up to its cap'), mark('bolt', 'bolt', 'injected fault'),
+    mark('box', 'parting', 'where the runs part'));
 }
