@@ -176,7 +176,11 @@ func (g *gate) runWithoutFaults(ctx context.Context, s *suite.BuiltSuite) (*suit
 
 // run returns either a result or an error.
 func (g *gate) run(ctx context.Context, s *suite.BuiltSuite, c suite.Invocation) (*suite.SuiteResult, error) {
-	r, err := analysis.RunOnce(ctx, s, g.options.Runner, c)
+	return runWith(ctx, g.options.Runner, s, c)
+}
+
+func runWith(ctx context.Context, run suite.CaseRunner, s *suite.BuiltSuite, c suite.Invocation) (*suite.SuiteResult, error) {
+	r, err := analysis.RunOnce(ctx, s, run, c)
 	if err == nil && r == nil {
 		return nil, context.Canceled
 	}

@@ -15,12 +15,11 @@
 // finding's test. A failure there counts only if it is the same race, because one test may have an old and a new one.
 //
 // If the base's own tests lack the race, the base's code runs with the tests of the working tree. A race that shows there is old,
-// and fails the change only if its test can fail without an injected error.
-//
-// An old race may fail several tests. Each of them that the change adds or edits is judged by itself, with a short search for a
-// failure without an injected error. A test that takes the place of a removed one is not new.
+// and fails the change only if its test can fail without an injected error. A new test often needs the new code. The base's own
+// tests then get that test's injected error, wherever they make the same request from the same lines.
 //
 // The search takes most failures of an assertion for repeats of the first race there. So if all races are old, the base also gets
 // the schedule of each such failure, with and without the faults of the known races. A failure that the base lacks is analysed, and
-// its race is judged like any other.
+// its race is judged like any other. That also finds the new or edited test that an old race makes flaky. A test that takes the
+// place of a removed one is not new.
 package racegate

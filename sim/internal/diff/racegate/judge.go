@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -51,8 +52,7 @@ func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin,
 	j.origins = map[string]findings.RaceOrigin{}
 	j.plainRuns = map[*suite.BuiltSuite]*suite.SuiteResult{}
 	interrupted := findings.RaceOrigin{Kind: findings.Unjudged, Evidence: "the comparison with the base was interrupted"}
-	found := slices.Clone(j.report.Races)
-	for _, race := range found {
+	for _, race := range j.report.Races {
 		if race.IsUnfinished || !races.IsOfFailingTest(race) || j.isAccepted(race) {
 			continue
 		}
@@ -63,14 +63,6 @@ func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin,
 			return nil, err
 		}
 		j.origins[race.ID] = origin
-	}
-	for _, race := range found {
-		if err := j.judgeChangedTests(ctx, race); err != nil {
-			if ctx.Err() == nil {
-				return nil, err
-			}
-			j.origins[race.ID] = interrupted
-		}
 	}
 	err := j.judgeBroken(ctx)
 	if err == nil {
@@ -119,12 +111,43 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 	withNewTests, err := j.look(ctx, j.oldCode, race, needsError) // without an error, the answer changes only the wording
 	exposes := fmt.Sprintf("the change's test exposes an old race, which the code of %s has too", name)
 	switch {
-	case err != nil || withNewTests.presence != present:
+	case err != nil:
 		return introduced, err
+	case withNewTests.presence == unknown && onBase.lacksTest && needsError:
+		return otherTests{j}.originOf(ctx, race, introduced)
+	case withNewTests.presence != present:
+		return introduced, nil
 	case needsError:
-		return findings.RaceOrigin{Kind: findings.Exposed, Evidence: exposes + "; it needs an injected error, so it adds no flake"}, nil
+		return exposed(exposes), nil
 	}
 	return findings.RaceOrigin{Kind: findings.Introduced, Evidence: exposes + "; it needs no injected error, so the change adds a flake"}, nil
+}
+
+// exposed returns the origin of an old race that fails the change's test only after an injected error.
+func exposed(evidence string) findings.RaceOrigin {
+	return findings.RaceOrigin{Kind: findings.Exposed, Evidence: evidence + "; it needs an injected error, so it adds no flake"}
+}
+
+// plainTest returns a test or spec from a suite's run without faults, or nil if that run lacks it.
+func (j *suiteJudge) plainTest(ctx context.Context, s *suite.BuiltSuite, name string) (*suite.TestRun, error) {
+	r, err := j.plainRun(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return r.Test(name), nil
+}
+
+// plainRun runs a suite without faults, once.
+func (j *suiteJudge) plainRun(ctx context.Context, s *suite.BuiltSuite) (_ *suite.SuiteResult, err error) {
+	if j.plainRuns[s] == nil {
+		j.plainRuns[s], err = j.run(ctx, s, s.Case(s.Seed, &suite.FaultPlan{KeepsPassed: true}))
+	}
+	return j.plainRuns[s], err
+}
+
+// runRace runs the schedule of a race. Its last test then also fails for a data race, if the race is one.
+func (j *suiteJudge) runRace(ctx context.Context, s *suite.BuiltSuite, race *races.Race) (*suite.SuiteResult, error) {
+	return runWith(ctx, symptom.RunnerFor(s, race, j.options.Runner), s, s.Case(race.Schedule.Seed, race.Schedule.Plan()))
 }
 
 // finishAnalyses completes what the end of the search has cut short, for at most as long again. An old race would otherwise leave
@@ -178,4 +201,24 @@ func (j *suiteJudge) merge(race *races.Race) {
 		}
 	}
 	j.report.Races = append(j.report.Races, race)
+}
+
+// takeRepeat enters a race that has hidden behind another. If the report has its ID, the failure that counts more against the change
+// stands for that race, so that the finding replays it.
+func (j *suiteJudge) takeRepeat(race *races.Race, origin findings.RaceOrigin) {
+	i := slices.IndexFunc(j.report.Races, func(known *races.Race) bool { return known.ID == race.ID })
+	switch {
+	case i < 0:
+		j.report.Races = append(j.report.Races, race)
+	case origin.IsOld() || j.origins[race.ID].Kind == findings.Introduced:
+		j.merge(race)
+		return
+	default:
+		known := j.report.Races[i]
+		for _, name := range append([]string{known.Test.Name}, known.Also...) {
+			race.AddFailure(name, known.Failure.Place)
+		}
+		j.report.Races[i] = race
+	}
+	j.origins[race.ID] = origin
 }

@@ -24,6 +24,8 @@ type sighting struct {
 	presence presence
 	// evidence is a clause that says why the race is absent or unknown.
 	evidence string
+	// lacksTest reports that the race is absent because its test is.
+	lacksTest bool
 }
 
 type presence int
@@ -37,9 +39,9 @@ const (
 // sightingWithoutSuite tells a base that lacks the tests from one whose tests cannot run.
 func (e *earlierSuite) sightingWithoutSuite() sighting {
 	if e.unusable != nil {
-		return sighting{unknown, e.unusable.Error()}
+		return sighting{presence: unknown, evidence: e.unusable.Error()}
 	}
-	return sighting{absent, "the suite does not exist"}
+	return sighting{presence: absent, evidence: "the suite does not exist"}
 }
 
 // look replays a race and its similar schedules on an earlier suite. If searches is set, a short search of its test follows.
@@ -65,14 +67,14 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 		}
 	}
 	if !searches {
-		return sighting{absent, "its schedule and similar ones do not show it"}, nil
+		return sighting{presence: absent, evidence: "its schedule and similar ones do not show it"}, nil
 	}
 	pair.testInBase = r.Race.Test.Name
 	isSame := func(found *races.Race) bool {
 		failsTest := pair.countsIn(found.Test.Name) || slices.ContainsFunc(found.Also, pair.countsIn)
 		return !found.IsUnfinished && failsTest && pair.isSame(found, false)
 	}
-	report, same, err := j.searchBriefly(ctx, j.testsOf(race, r.Race).applyTo(withoutFilters(e.suite)), race, nil, isSame)
+	report, same, err := j.searchBriefly(ctx, j.testsOf(race, r.Race).applyTo(withoutFilters(e.suite)), race, isSame)
 	if err != nil || same != nil || slices.ContainsFunc(report.Races, isSame) { // the test may have joined a race later
 		return sighting{presence: present}, err
 	}
@@ -128,18 +130,18 @@ func (j *suiteJudge) activitiesOf(ctx context.Context, race *races.Race) (names 
 func sightingOfReplay(r replay.Replayed) (_ sighting, isFinal bool) {
 	switch {
 	case r.Outcome == similar.Inconclusive:
-		return sighting{unknown, strings.TrimSuffix("a run gets stuck, or the suite's set-up fails: "+r.StuckBy, ": ")}, true
+		return sighting{presence: unknown, evidence: strings.TrimSuffix("a run gets stuck, or the suite's set-up fails: "+r.StuckBy, ": ")}, true
 	case r.Outcome == similar.FailsAnyway:
-		return sighting{unknown, "its test fails" + findings.AtPlace(r.Failure.Place) + " without any fault"}, true
+		return sighting{presence: unknown, evidence: "its test fails" + findings.AtPlace(r.Failure.Place) + " without any fault"}, true
 	case r.Outcome != similar.Absent:
 		return sighting{}, false
 	case r.Lacks != nil:
-		return sighting{unknown, r.Lacks.Explain()}, true
+		return sighting{presence: unknown, evidence: r.Lacks.Explain()}, true
 	case r.NeedsDetector || r.Missing.Reason == replay.NoSpecs:
-		return sighting{unknown, "the binary cannot replay it"}, true
+		return sighting{presence: unknown, evidence: "the binary cannot replay it"}, true
 	}
 	lacksFailingTest := r.Missing.Name == r.Race.Schedule.Last().Name
-	return sighting{absent, "its test does not exist or is skipped"}, lacksFailingTest
+	return sighting{presence: absent, evidence: "its test does not exist or is skipped", lacksTest: lacksFailingTest}, lacksFailingTest
 }
 
 // sightingOfSearch returns the answer of a search of one test that has not found the race.
@@ -149,15 +151,15 @@ func sightingOfSearch(report *races.SuiteReport, pair racePair, test string) sig
 	isUnfinishedLikeness := func(found *races.Race) bool { return found.IsUnfinished && pair.failsAlike(&found.Failure) }
 	switch {
 	case report.NoVerdict != "":
-		return sighting{unknown, report.NoVerdict}
+		return sighting{presence: unknown, evidence: report.NoVerdict}
 	case slices.ContainsFunc(slices.Concat(report.Broken, report.Retried), isOfTest):
-		return sighting{unknown, "its test fails without any fault"}
+		return sighting{presence: unknown, evidence: "its test fails without any fault"}
 	case slices.ContainsFunc(report.Unsettled, mayBeRace), slices.ContainsFunc(report.Races, isUnfinishedLikeness):
-		return sighting{unknown, "its test fails at the same line, and the time has ended before the analysis"}
+		return sighting{presence: unknown, evidence: "its test fails at the same line, and the time has ended before the analysis"}
 	case report.Rounds <= report.Stuck && findings.HasTrials(report):
-		return sighting{unknown, "no schedule of a search of its test has finished"}
+		return sighting{presence: unknown, evidence: "no schedule of a search of its test has finished"}
 	}
-	return sighting{absent, fmt.Sprintf("its schedule, similar ones and a search of its test with %s do not show it", render.Plural(report.Rounds, "schedule"))}
+	return sighting{presence: absent, evidence: fmt.Sprintf("its schedule, similar ones and a search of its test with %s do not show it", render.Plural(report.Rounds, "schedule"))}
 }
 
 // showsSameRace decides whether the failure of a replay is the replayed race. A replay by itself accepts any failure in the
@@ -227,13 +229,13 @@ func (j *suiteJudge) briefTime() time.Duration {
 	return max(j.limits.For/2, minBriefTime)
 }
 
-// searchBriefly searches a suite for the sake of a race, until it has a wanted race. goal may be nil.
-func (j *suiteJudge) searchBriefly(ctx context.Context, s *suite.BuiltSuite, race *races.Race, goal *races.ReportedFailure, isWanted func(*races.Race) bool) (_ *races.SuiteReport, wanted *races.Race, _ error) {
+// searchBriefly searches a suite for the sake of a race, until it has a wanted race.
+func (j *suiteJudge) searchBriefly(ctx context.Context, s *suite.BuiltSuite, race *races.Race, isWanted func(*races.Race) bool) (_ *races.SuiteReport, wanted *races.Race, _ error) {
 	limited, release := stop.WithOvertime(ctx, j.briefTime())
 	defer release()
 	limited, end := context.WithCancel(limited)
 	defer end()
-	o := search.Options{Run: j.options.Runner, Jobs: j.options.Jobs, Budget: min(max(2*race.First, minBriefRounds), maxBriefRounds), Goal: goal, KeepsFailures: true}
+	o := search.Options{Run: j.options.Runner, Jobs: j.options.Jobs, Budget: min(max(2*race.First, minBriefRounds), maxBriefRounds), KeepsFailures: true}
 	o.Found = func(_ *suite.BuiltSuite, found *races.Race) {
 		if wanted == nil && !found.IsUnfinished && isWanted(found) {
 			wanted = found

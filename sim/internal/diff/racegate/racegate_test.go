@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
@@ -168,30 +167,6 @@ func TestEqualLinesAndSupersededIDsDoNotMakeARaceOld(t *testing.T) {
 	}
 }
 
-func TestWhichTestsOfAnOldRaceAreJudged(t *testing.T) {
-	edits := specs.TestEdits{ChangesCode: true, Tests: []specs.DeclaredTest{
-		{Title: "TestKept"}, {Title: "TestEdited", IsEdited: true}, {Title: "TestNew", IsEdited: true, IsNew: true},
-		{Title: "TestRenamed", IsEdited: true, IsRenamed: true}, {Title: "reads a/b", IsSpec: true, IsEdited: true},
-	}}
-	for name, want := range map[string]testEdit{
-		"TestKept/case":     {},
-		"TestRenamed/case":  {},
-		"TestEdited":        {isEdited: true},
-		"A store reads a/b": {isEdited: true},
-		"TestEdited/case":   {isEdited: true, mayBeNew: true},
-		"TestNew":           {isEdited: true, mayBeNew: true},
-		"A library's spec":  {isEdited: true, mayBeNew: true},
-	} {
-		if got := editOfTest(name, edits); got != want {
-			t.Errorf("%s: expected %+v, found %+v", name, want, got)
-		}
-	}
-	edits.ChangesHeaders = true
-	if !editOfTest("TestKept", edits).mayBeNew {
-		t.Error("expected that a build constraint may have hidden a test in the base")
-	}
-}
-
 func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
 	for _, c := range []struct {
 		known, flake, want findings.RaceOriginKind
@@ -206,7 +181,7 @@ func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
 			report:  &races.SuiteReport{Races: []*races.Race{{ID: "id", Test: wire.Test{Name: "old"}}}},
 			origins: map[string]findings.RaceOrigin{"id": {Kind: c.known}},
 		}
-		j.takeFlake(&races.Race{ID: "id", Test: wire.Test{Name: "changed"}}, findings.RaceOrigin{Kind: c.flake})
+		j.takeRepeat(&races.Race{ID: "id", Test: wire.Test{Name: "changed"}}, findings.RaceOrigin{Kind: c.flake})
 		race := j.report.Races[0]
 		if got := j.origins["id"].Kind; got != c.want || race.Test.Name != c.shown || !slices.Equal(race.Also, []string{c.also}) {
 			t.Errorf("%+v: found the origin %v for %s and %q", c, got, race.Test.Name, race.Also)

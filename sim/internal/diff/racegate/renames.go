@@ -16,9 +16,8 @@ import (
 
 // runOnBase runs the schedule of a race on the base. It also returns the race with the names that its tests have there.
 func (j *suiteJudge) runOnBase(ctx context.Context, race *races.Race) (*races.Race, *suite.SuiteResult, error) {
-	base := j.base.suite
 	renamed := withNames(race, j.formerTests)
-	r, err := j.run(ctx, base, base.Case(renamed.Schedule.Seed, renamed.Schedule.Plan()))
+	r, err := j.runRace(ctx, j.base.suite, renamed)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
@@ -24,34 +25,57 @@ const maxAnalyses = 3
 // A repeatJudge examines the failures that a search has not analysed.
 type repeatJudge struct{ suite *suiteJudge }
 
-// judgeRepeats gives the base the failures that the search has taken for repeats, until one of them fails the change.
+// judgeRepeats gives the base the failures that the search has taken for repeats, until one of them fails the change. The possible
+// flakes of new and edited tests go first, and the change has no verdict without them.
 func (j repeatJudge) judgeRepeats(ctx context.Context) error {
 	repeats := repeatsIn(j.suite.report)
-	if len(repeats) == 0 || j.failsChange() || j.suite.baseSuite(ctx).suite == nil {
+	if len(repeats) == 0 || j.failsChange() || j.suite.baseSuite(ctx).unusable != nil {
 		return nil
 	}
-	limited, release := stop.After(ctx, j.suite.briefTime())
+	flakes, others := splitOffFlakes(repeats, j.suite.edits)
+	left, err := j.compare(ctx, flakes, 2*j.suite.briefTime())
+	if err != nil {
+		return err
+	}
+	if len(left) > 0 {
+		const text = "the new or edited test %q fails for a known race without an injected error, and the time has ended before the base got that schedule: give --for more time"
+		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, fmt.Sprintf(text, left[0].Test.Name))
+		return nil
+	}
+	left, err = j.compare(ctx, others, j.suite.briefTime())
+	if len(left) > 0 {
+		j.suite.note("the time has ended before the base got " + render.Plural(len(left), "further failure") + " at the assertions of known races")
+	}
+	return err
+}
+
+// compare judges some repeats in their order, and returns those that it has not begun within a limit.
+func (j repeatJudge) compare(ctx context.Context, repeats []races.RoundFailure, limit time.Duration) (left []races.RoundFailure, _ error) {
+	limited, release := stop.After(ctx, limit)
 	defer release()
 	analyses := map[string]int{}
 	for i, f := range repeats {
-		site := f.Test.Name + " " + races.SiteOf(f.Test, f.Failure)
-		if j.failsChange() || analyses[site] == maxAnalyses {
+		if j.failsChange() || analyses[siteInTest(f)] == maxAnalyses {
 			continue
 		}
 		if limited.Err() != nil {
-			j.suite.note("the time has ended before the base got " + render.Plural(len(repeats)-i, "further failure") + " at the assertions of known races")
-			break
+			return repeats[i:], ctx.Err()
 		}
 		schedule, err := j.scheduleThatBasePasses(ctx, f)
 		if err == nil && schedule != nil {
-			analyses[site]++
-			err = j.judgeRepeat(ctx, &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: *schedule})
+			analyses[siteInTest(f)]++
+			err = j.judgeRepeat(ctx, raceOf(f, *schedule))
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return ctx.Err()
+	return nil, ctx.Err()
+}
+
+// raceOf returns a failure with some form of its schedule, as a race that has had no analysis.
+func raceOf(f races.RoundFailure, s races.Schedule) *races.Race {
+	return &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: s}
 }
 
 // failsChange reports whether a race has failed the change already.
@@ -59,36 +83,10 @@ func (j repeatJudge) failsChange() bool {
 	return slices.ContainsFunc(j.suite.report.Races, func(race *races.Race) bool { return j.suite.origins[race.ID].Kind == findings.Introduced })
 }
 
-// repeatsIn returns the failures at the assertions that a race explains. Of those with the same faults, it keeps the first.
-func repeatsIn(report *races.SuiteReport) (repeats []races.RoundFailure) {
-	isUnexplained := map[string]bool{}
-	for _, f := range slices.Concat(report.Unsettled, report.Unrepeatable, report.Excused) {
-		isUnexplained[races.SiteOf(f.Test, &f.Failure)] = true
-	}
-	isTaken := map[string]bool{}
-	for _, f := range report.Failures {
-		site := races.SiteOf(f.Test, f.Failure)
-		key := fmt.Sprint(f.Test.Name, site, f.Stalled, operationsOf(f.Schedule.Last().Faults), f.Schedule.HasErrors())
-		if !isUnexplained[site] && !isTaken[key] {
-			isTaken[key] = true
-			repeats = append(repeats, f)
-		}
-	}
-	return repeats
-}
-
 // scheduleThatBasePasses returns a form of a failure's schedule that fails only the working tree, or nil. A round may have had
 // the faults of an old race beside those of a new one, so the schedule also runs without the former.
 func (j repeatJudge) scheduleThatBasePasses(ctx context.Context, f races.RoundFailure) (*races.Schedule, error) {
-	schedule := f.Alone()
-	onHead, err := j.failsHead(ctx, f, schedule)
-	if err == nil && !onHead {
-		schedule = f.Schedule
-	}
-	isShared := false
-	if err == nil {
-		isShared, err = j.failsBase(ctx, f, schedule)
-	}
+	schedule, isShared, err := j.shortestSchedule(ctx, f)
 	if err != nil || !isShared {
 		return &schedule, err
 	}
@@ -96,13 +94,27 @@ func (j repeatJudge) scheduleThatBasePasses(ctx context.Context, f races.RoundFa
 	if left := len(rest.Faults()); left == 0 || left == len(schedule.Faults()) {
 		return nil, nil
 	}
-	if onHead, err = j.failsHead(ctx, f, rest); err != nil || !onHead {
+	if onHead, err := j.failsHead(ctx, f, rest); err != nil || !onHead {
 		return nil, err
 	}
 	if isShared, err = j.failsBase(ctx, f, rest); err != nil || isShared {
 		return nil, err
 	}
 	return &rest, nil
+}
+
+// shortestSchedule returns a failure's schedule, without the other tests unless the failure needs them, and reports whether the
+// base shares that failure. The usual repeat costs one run.
+func (j repeatJudge) shortestSchedule(ctx context.Context, f races.RoundFailure) (_ races.Schedule, isShared bool, err error) {
+	alone := f.Alone()
+	if isShared, err = j.failsBase(ctx, f, alone); err != nil || isShared {
+		return alone, isShared, err
+	}
+	if onHead, err := j.failsHead(ctx, f, alone); err != nil || onHead {
+		return alone, false, err
+	}
+	isShared, err = j.failsBase(ctx, f, f.Schedule)
+	return f.Schedule, isShared, err
 }
 
 // withoutFaultsOf removes the faults at the operations at which some races have theirs.
@@ -116,7 +128,7 @@ func withoutFaultsOf(known []*races.Race, s races.Schedule) races.Schedule {
 
 // failsHead reports whether a schedule gives the working tree a failure again.
 func (j repeatJudge) failsHead(ctx context.Context, f races.RoundFailure, s races.Schedule) (bool, error) {
-	r, err := j.suite.run(ctx, j.suite.head, j.suite.head.Case(s.Seed, s.Plan()))
+	r, err := j.suite.runRace(ctx, j.suite.head, raceOf(f, s))
 	if err != nil {
 		return false, err
 	}
@@ -125,7 +137,10 @@ func (j repeatJudge) failsHead(ctx context.Context, f races.RoundFailure, s race
 
 // failsBase reports whether a schedule gives the base a failure too.
 func (j repeatJudge) failsBase(ctx context.Context, f races.RoundFailure, s races.Schedule) (bool, error) {
-	race := &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: s}
+	if j.suite.base.suite == nil {
+		return false, nil
+	}
+	race := raceOf(f, s)
 	renamed, r, err := j.suite.runOnBase(ctx, race)
 	if err != nil || !runquery.FailsIn(r, renamed.Test.Name) {
 		return false, err
@@ -158,7 +173,7 @@ func (j repeatJudge) judgeRepeat(ctx context.Context, seen *races.Race) error {
 	if err := errors.Join(err, ctx.Err()); err != nil {
 		return err
 	}
-	j.suite.takeFlake(race, origin)
+	j.suite.takeRepeat(race, origin)
 	return nil
 }
 
@@ -179,7 +194,7 @@ func (j repeatJudge) findAmongRepeats(ctx context.Context, pair racePair, report
 		return !pair.countsIn(f.Test.Name) || !pair.failsAlike(f.Failure) || !hasTriggerOf(pair.race, f)
 	})
 	for _, f := range repeats[:min(len(repeats), maxAnalyses)] {
-		isSame, err := j.suite.analysesAsSame(ctx, pair, &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: f.Schedule}, false)
+		isSame, err := j.suite.analysesAsSame(ctx, pair, raceOf(f, f.Schedule), false)
 		if err != nil || isSame {
 			return isSame, err
 		}

@@ -3,11 +3,15 @@ package racegate
 import (
 	"context"
 	"slices"
+	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -73,5 +77,71 @@ func TestAnotherGoroutineIsAnotherRaceUnlessItReplacesTheOldOne(t *testing.T) {
 		if got := pair.isSame(stalling(c.old), true); got != c.want {
 			t.Errorf("%s: expected %v, found %v", name, c.want, got)
 		}
+	}
+}
+
+func TestWhichTestsCountAsChanged(t *testing.T) {
+	edits := specs.TestEdits{ChangesCode: true, Tests: []specs.DeclaredTest{
+		{Title: "TestKept"}, {Title: "TestEdited", IsEdited: true},
+		{Title: "TestRenamed", IsEdited: true, IsRenamed: true}, {Title: "reads a/b", IsSpec: true, IsEdited: true},
+	}}
+	for name, want := range map[string]bool{
+		"TestKept/case":     false,
+		"TestRenamed/case":  false,
+		"TestEdited":        true,
+		"A store reads a/b": true,
+		"TestEdited/case":   true,
+		"A library's spec":  true,
+	} {
+		if got := isChangedTest(name, edits); got != want {
+			t.Errorf("%s: expected %v, found %v", name, want, got)
+		}
+	}
+	edits.ChangesHeaders = true
+	if !isChangedTest("TestKept", edits) {
+		t.Error("expected that a build constraint may have hidden a test in the base")
+	}
+}
+
+// An edit of a shared helper makes every test an edited one, and one old race may fail all of them.
+func TestAnEditedTestOfAnOldRaceCostsOneRunAndMustBeCompared(t *testing.T) {
+	const old, tests = "a: create Secret #1", 30
+	for name, c := range map[string]struct {
+		runTakes   time.Duration
+		isEdited   bool
+		hasVerdict bool
+	}{
+		"quick runs":                 {time.Second, true, true},
+		"slow runs":                  {time.Minute, true, false},
+		"slow runs of earlier tests": {time.Minute, false, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			j := &suiteJudge{gate: &gate{}, head: &suite.BuiltSuite{}, base: &earlierSuite{suite: &suite.BuiltSuite{}}, note: func(string) {}}
+			j.limits.For = 2 * time.Minute
+			j.edits.ChangesCode = c.isEdited
+			j.origins = map[string]findings.RaceOrigin{"old": {Kind: findings.Inherited}}
+			j.report = &races.SuiteReport{Races: []*races.Race{{ID: "old", Schedule: delaying(old)}}}
+			for i := range tests {
+				f := races.RoundFailure{Test: wire.Test{Name: strconv.Itoa(i)}, Failure: &wire.FailedAssertion{}, Schedule: delaying(old)}
+				f.Schedule.Entries[0].Name = f.Test.Name
+				j.report.Failures = append(j.report.Failures, f)
+			}
+			runs := 0
+			j.options.Runner = func(_ context.Context, run suite.Invocation) (*suite.SuiteResult, error) {
+				runs++
+				time.Sleep(c.runTakes)
+				return &suite.SuiteResult{Tests: []*suite.TestRun{{Test: wire.Test{Name: run.Plan.Until}, Failure: &wire.FailedAssertion{}}}}, nil
+			}
+			began := time.Now()
+			if err := (repeatJudge{j}).judgeRepeats(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if hasVerdict := j.report.NoVerdict == ""; hasVerdict != c.hasVerdict {
+				t.Errorf("%s: expected %v for a verdict, found %q", name, c.hasVerdict, j.report.NoVerdict)
+			}
+			if took := time.Since(began); runs > tests || took > j.limits.For+c.runTakes {
+				t.Errorf("%s: expected at most %d runs within the limit, found %d in %v", name, tests, runs, took)
+			}
+		})
 	}
 }

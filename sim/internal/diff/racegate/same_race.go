@@ -1,7 +1,6 @@
 package racegate
 
 import (
-	"os"
 	"slices"
 	"strings"
 
@@ -42,18 +41,7 @@ func (p racePair) failsAtSameAssertion(f *wire.FailedAssertion) bool {
 		return false
 	}
 	isOnlySuchLine := isUnique(p.base, f.Place) && isUnique(p.head, own)
-	return isOnlySuchLine || p.hasSameSide(f.Place, own)
-}
-
-// hasSameSide reports whether two lines of the base and of the working tree have the same text before them, or the same after them.
-// One is then the other, however many lines of the file equal it.
-func (p racePair) hasSameSide(inBase, inHead wire.StackLine) bool {
-	old := linesOf(p.base, inBase.File)
-	now := linesOf(p.head, inHead.File)
-	if min(inBase.Line, inHead.Line) < 1 || inBase.Line > len(old) || inHead.Line > len(now) {
-		return false
-	}
-	return slices.Equal(old[:inBase.Line], now[:inHead.Line]) || slices.Equal(old[inBase.Line-1:], now[inHead.Line-1:])
+	return isOnlySuchLine || newLineMap(p.base, p.head).isSame(f.Place, own)
 }
 
 // isSame reports whether a race of the base is the pair's race. hasSameSchedule reports that the race's own schedule shows it.
@@ -119,33 +107,4 @@ func operationsOf(faults []engine.Fault) (operations []string) {
 func operationOf(f engine.Fault) string {
 	operation, _, _ := strings.Cut(f.Point, " #")
 	return operation
-}
-
-// textOf returns a line, or its place if the suite has no such line.
-func textOf(s *suite.BuiltSuite, at wire.StackLine) string {
-	lines := linesOf(s, at.File)
-	if at.Line < 1 || at.Line > len(lines) {
-		return at.String()
-	}
-	return lines[at.Line-1]
-}
-
-func textAbove(s *suite.BuiltSuite, at wire.StackLine) string {
-	at.Line--
-	return textOf(s, at)
-}
-
-// isUnique reports whether no other line of the same file has the text of a line.
-func isUnique(s *suite.BuiltSuite, at wire.StackLine) bool {
-	text := textOf(s, at)
-	return len(slices.DeleteFunc(linesOf(s, at.File), func(line string) bool { return line != text })) <= 1
-}
-
-// linesOf returns the lines of a file with single spaces between their words.
-func linesOf(s *suite.BuiltSuite, file string) (lines []string) {
-	text, _ := os.ReadFile(s.Module.Absolute(file)) // a missing file has no lines
-	for line := range strings.Lines(string(text)) {
-		lines = append(lines, strings.Join(strings.Fields(line), " "))
-	}
-	return lines
 }

@@ -27,9 +27,8 @@ type DeclaredTest struct {
 	Title, File string
 	First, Last int
 	IsSpec      bool
-	// IsEdited includes the test's set-up and helpers. IsNew reports that the base has neither its title nor its body.
-	// IsRenamed reports that the base has its body under another title.
-	IsEdited, IsNew, IsRenamed bool
+	// IsEdited includes the test's set-up and helpers. IsRenamed reports that the base has its body under another title.
+	IsEdited, IsRenamed bool
 }
 
 // CompareTests compares the test files of two revisions of a package, which are given by their names.
@@ -49,7 +48,7 @@ func CompareTests(baseFiles, headFiles map[string][]byte) TestEdits {
 		mayBeEdited := d.isInHelper && edits.ChangesCode
 		edits.Tests = append(edits.Tests, DeclaredTest{
 			Title: d.title, File: d.file, First: d.first, Last: d.last, IsSpec: d.isSpec,
-			IsEdited: d.edit != unedited || mayBeEdited, IsNew: d.edit == isNew && !isRenamed, IsRenamed: isRenamed,
+			IsEdited: d.edit != unedited || mayBeEdited, IsRenamed: isRenamed,
 		})
 	}
 	return edits

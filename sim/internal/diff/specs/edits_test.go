@@ -35,9 +35,9 @@ func TestWhatAChangeDoesToTests(t *testing.T) {
 		{"// more", "// other words", ""},
 		{`check("opens")`, `check("edited")`, "is shared, opens"},
 		{`check("unit")`, `check("edited")`, "is shared, TestUnit"},
-		{`It("opens"`, `It("begins"`, "is shared, begins"},
-		{"TestUnit", "TestRenamed", "is shared, TestRenamed"},
-		{"// more", `It("moves", func() { check("moves") })`, "is shared, new moves"},
+		{`It("opens"`, `It("begins"`, "is shared, renamed begins"},
+		{"TestUnit", "TestRenamed", "is shared, renamed TestRenamed"},
+		{"// more", `It("moves", func() { check("moves") })`, "is shared, moves"},
 		{`"manager"`, `"edited"`, "set-up, is shared"},
 		{`"sent"`, `"edited"`, "set-up, is shared"},
 		{`"suite"`, `"edited"`, "set-up, is shared"},
@@ -49,8 +49,8 @@ func TestWhatAChangeDoesToTests(t *testing.T) {
 			found = append(found, "set-up")
 		}
 		for _, test := range edits.Tests {
-			if test.IsNew {
-				found = append(found, "new "+test.Title)
+			if test.IsRenamed {
+				found = append(found, "renamed "+test.Title)
 			} else if test.IsEdited {
 				found = append(found, test.Title)
 			}

@@ -102,9 +102,7 @@ func (b *backlog) noteTrigger(found *suspect, places []string) {
 // file adds a suspect, and starts an analyst if one is free.
 func (s *suiteSearch) file(t *loop.T, found *suspect) {
 	s.waiting = append(s.waiting, found)
-	if s.options.KeepsFailures {
-		s.Failures = append(s.Failures, found.asRoundFailure(s.Suite.Module))
-	}
+	keepFailure(s, found)
 	if s.analysts >= maxAnalysts && !s.meetsGoal(found) {
 		return
 	}
@@ -124,6 +122,12 @@ func (s *suiteSearch) file(t *loop.T, found *suspect) {
 			}
 		}
 	})
+}
+
+func keepFailure(s *suiteSearch, found *suspect) {
+	if s.options.KeepsFailures {
+		s.Failures = append(s.Failures, found.asRoundFailure(s.Suite.Module))
+	}
 }
 
 // deservesAnalysis reports whether a suspect may show something new. A stall that fails an explained line does not: it is

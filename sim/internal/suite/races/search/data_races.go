@@ -32,6 +32,7 @@ func (s *suiteSearch) fileDataRaces(t *loop.T, of planning.SearchRound, r *suite
 			known.Runs++
 			if test == detected.Test && test.Name != known.Test.Name && !slices.Contains(known.Also, test.Name) {
 				known.Also = append(known.Also, test.Name)
+				keepFailure(s, suspectOfDataRace(of, r, test, detected))
 			}
 			continue
 		}
