@@ -102,5 +102,13 @@ expect: [{name: has-its-namespace, always: 'namespaces().exists(n, n.metadata.na
 	expect(t, strings.Fields("run own.yaml --values ours.yaml"), exitOK)
 	out := expect(t, strings.Fields("run already-scheduled --values unknown-flag.yaml"), exitFailed)
 	expect(t, strings.Fields("run already-scheduled --values misspelled.yaml"), exitOK, "--values changes no argument")
-	shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed) // the run with other values has not replaced its files
+	replay := "show " + lineAfter(t, out, "vmreplay show ")
+	shell(t, "vmreplay "+replay, exitFailed) // the run with other values has not replaced its files
+
+	// The command names generated files, which later values cannot change.
+	const refusal = "--values: expected the values with which "
+	expect(t, strings.Fields(replay+" --values ours.yaml"), exitBadInput, refusal)
+	expect(t, strings.Fields(replay+" --binding binding_test.go"), exitBadInput, "--values: expected a program that starts as its chart says")
+	r.write("unknown-flag.yaml", "flag: --zone=east")
+	expect(t, strings.Fields(replay), exitBadInput, refusal)
 }

@@ -95,7 +95,7 @@ func openResolved(ctx context.Context, o *pipeline.Options, s *scenariofiles.Sel
 		c.Paths = append(c.Paths, Scenarios(p)...)
 	}
 	if err = c.prepare(ctx, o, s, onlyLoads); err == nil {
-		err = checkValuesApply(&s.Trees)
+		err = checkValuesApply(o, &s.Trees)
 	}
 	if err != nil {
 		c.Close()
@@ -130,7 +130,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selecti
 		return c, checkModels(ctx, o, s, args)
 	}
 	withVerdicts := len(s.Trees.As) > 0
-	folder, err := c.hold(dir, strconv.FormatBool(withVerdicts)+valuesKey(o))
+	folder, err := c.hold(dir, strconv.FormatBool(withVerdicts), valuesSuffix(o))
 	if err != nil {
 		return nil, err
 	}
@@ -193,12 +193,12 @@ func needsTree(path string) bool {
 }
 
 // hold returns the folder of a checkout in the cache. It outlasts the command, whose replay commands name it.
-func (c *Checkout) hold(dir, variant string) (string, error) {
+func (c *Checkout) hold(dir, variant, suffix string) (string, error) {
 	root, err := diskcache.Root()
 	if err != nil {
 		return "", err
 	}
-	folder := filepath.Join(root, diskcache.Checkouts, fmt.Sprintf("%s%.4x", prefixOf(dir), sha256.Sum256([]byte(variant))))
+	folder := filepath.Join(root, diskcache.Checkouts, fmt.Sprintf("%s%.4x%s", prefixOf(dir), sha256.Sum256([]byte(variant)), suffix))
 	var held io.Closer
 	if err = os.MkdirAll(folder, 0o700); err == nil { // an installation may hold Secrets
 		held, err = diskcache.Hold(folder)

@@ -112,7 +112,7 @@ func (c *Checkout) writeScenario(dir string, sc *operator.ProfileScenario, tree 
 	if err != nil {
 		return "", err
 	}
-	folder, err := c.hold(dir, "named "+tree)
+	folder, err := c.hold(dir, "named "+tree, "")
 	if err != nil {
 		return "", err
 	}

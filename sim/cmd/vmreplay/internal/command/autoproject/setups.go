@@ -43,7 +43,7 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *scenario
 	}
 	o.Dir, o.BuildProgress = dir, cmp.Or(t.Progress, o.BuildProgress)
 	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*setup.OperatorUnderTest, error), variant string) error {
-		folder, err := c.hold(dir, fmt.Sprint(variant, kinds)+valuesKey(o))
+		folder, err := c.hold(dir, fmt.Sprint(variant, kinds), valuesSuffix(o))
 		if err != nil {
 			return err
 		}
@@ -81,7 +81,7 @@ func AddKinds(ctx context.Context, o *pipeline.Options, s *scenariofiles.CodeSou
 	if o.Dir = Repository(); o.Dir == "" {
 		return c
 	}
-	folder, err := c.hold(o.Dir, "kinds")
+	folder, err := c.hold(o.Dir, "kinds", "")
 	if err != nil {
 		return c
 	}

@@ -1,9 +1,11 @@
 package autoproject
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
@@ -25,21 +27,30 @@ func readValues(o *pipeline.Options, t *scenariofiles.Trees) (err error) {
 }
 
 // checkValuesApply fails if the tree under test would start without the files of --values. Only the trees that discovery has
-// written into the cache have them, for this command or for the one whose run it replays.
-func checkValuesApply(t *scenariofiles.Trees) error {
-	root, _ := diskcache.Root() // without a cache, no tree was written
-	isDiscovered := t.File != "" && filepath.IsLocal(run.SeenFrom(filepath.Join(root, diskcache.Checkouts), userfile.Absolute(t.File)))
-	if len(t.Values) == 0 || isDiscovered {
+// written into the cache have values, and the name of their folder says which.
+func checkValuesApply(o *pipeline.Options, t *scenariofiles.Trees) error {
+	if len(t.Values) == 0 {
 		return nil
 	}
-	return errors.New("--values: expected a program that starts as its chart says, found a model, a binding or a tree of a project file that does not change with the values: " +
-		"remove the flag, and put any values into vmreplay.yaml as the answer chartValues before you run vmreplay init")
+	root, _ := diskcache.Root() // without a cache, no tree was written
+	folder := filepath.Dir(userfile.Absolute(t.File))
+	isDiscovered := t.File != "" && filepath.IsLocal(run.SeenFrom(filepath.Join(root, diskcache.Checkouts), folder))
+	if !isDiscovered || t.Binding != "" {
+		return errors.New("--values: expected a program that starts as its chart says, found a saved finding, a model, a binding or a tree of a project file, " +
+			"which values do not change: remove the flag, and put any values into vmreplay.yaml as the answer chartValues before you run vmreplay init")
+	}
+	if !strings.HasSuffix(folder, valuesSuffix(o)) {
+		return fmt.Errorf("--values: expected the values with which %s was generated, found others: "+
+			"to run with these values, name the scenario without its folder, and leave out --tree and --trees", t.File)
+	}
+	return nil
 }
 
-// valuesKey separates the generated files of different values, so that a replay command keeps its meaning.
-func valuesKey(o *pipeline.Options) string {
+// valuesSuffix ends the name of a folder whose files were generated with --values. Other values get another folder, so that a
+// replay command keeps its meaning.
+func valuesSuffix(o *pipeline.Options) string {
 	if o.Choice.Values == nil {
 		return ""
 	}
-	return fmt.Sprint(o.Choice.Values) // fmt sorts the keys
+	return fmt.Sprintf("-values-%.4x", sha256.Sum256(fmt.Appendf(nil, "%#v", o.Choice.Values))) // fmt sorts the keys
 }
