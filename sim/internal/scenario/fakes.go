@@ -82,17 +82,26 @@ func (d *document) without(parts []syntax.Name, out syntax.Name) []syntax.Name {
 
 // defaultObjects returns the default objects of a working cluster or of a fake, except for kinds of which the
 // scenario has its own objects.
-func (d *document) defaultObjects(defaults []map[string]any, own []Object, pos Pos) (all []Object) {
+func (d *document) defaultObjects(defaults []map[string]any, own []Object, pos Pos) []Object {
+	var offered []Object
 	for _, content := range defaults {
-		has := func(o Object) bool { return o.Content["kind"] == content["kind"] }
-		if slices.ContainsFunc(own, has) {
-			continue
-		}
-		o := Object{Kind: content["kind"].(string), Content: content, Pos: pos}
-		if o.Kind == "Node" {
-			d.Nodes.Add(syntax.Name{Text: o.Key(), Pos: pos})
-		}
-		all = append(all, o)
+		offered = append(offered, Object{Kind: content["kind"].(string), Content: content, Pos: pos})
 	}
-	return all
+	return d.adopt(offered, func(o Object) bool { return containsKind(own, o) })
+}
+
+// adopt returns the offered objects that are not left out, and declares the nodes among them.
+func (d *document) adopt(offered []Object, isLeftOut func(Object) bool) []Object {
+	kept := slices.DeleteFunc(slices.Clone(offered), isLeftOut)
+	for _, o := range kept {
+		if o.Kind == "Node" {
+			d.Nodes.Add(syntax.Name{Text: o.Key(), Pos: o.Pos})
+		}
+	}
+	return kept
+}
+
+// containsKind reports whether one of all has the kind of o.
+func containsKind(all []Object, o Object) bool {
+	return slices.ContainsFunc(all, func(other Object) bool { return other.Kind == o.Kind })
 }

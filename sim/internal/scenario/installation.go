@@ -92,19 +92,11 @@ func (d *document) withoutField(to *[]string) syntax.Field {
 }
 
 // installedObjects returns the objects of the installation that the scenario neither replaces nor leaves out.
-func (d *document) installedObjects(own []Object, omitted []string) (all []Object) {
-	for _, o := range d.installation.objects {
-		hasKind := slices.ContainsFunc(own, func(other Object) bool { return other.Kind == o.Kind })
-		isReplaced := hasKind && slices.Contains(d.installation.replaceable, o.Kind)
-		if isReplaced || containsObject(own, o) || slices.Contains(omitted, kindAndName(o)) {
-			continue
-		}
-		if o.Kind == "Node" {
-			d.Nodes.Add(syntax.Name{Text: o.Key(), Pos: o.Pos})
-		}
-		all = append(all, o)
-	}
-	return all
+func (d *document) installedObjects(own []Object, omitted []string) []Object {
+	return d.adopt(d.installation.objects, func(o Object) bool {
+		isReplaced := containsKind(own, o) && slices.Contains(d.installation.replaceable, o.Kind)
+		return isReplaced || containsObject(own, o) || slices.Contains(omitted, kindAndName(o))
+	})
 }
 
 // install finds the installation. It gives a section given to a scenario that lacks one, because reading it adds the objects.

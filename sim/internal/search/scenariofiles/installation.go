@@ -3,22 +3,23 @@ package scenariofiles
 import (
 	"cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
-// OfPack returns the folder and the profile of the selected tree, if that tree runs the program of a pack.
-func (t *Trees) OfPack() (dir string, _ *operator.Profile) {
+// OfPack returns the selected tree and its profile, if that tree runs the program of a pack.
+func (t *Trees) OfPack() (*project.Tree, *operator.Profile) {
 	tree, err := t.Config()
 	if err != nil || tree.Main == nil {
-		return "", nil
+		return nil, nil
 	}
 	if known := operator.ProfileOf(tree.Tree.Dir); known != nil && known.Runs(tree.Tree.Package) {
-		return tree.Tree.Dir, known
+		return tree, known
 	}
-	return "", nil
+	return nil, nil
 }
 
 // installations returns the function for syntax.Catalog.Installed. It examines each tree once.
@@ -36,17 +37,16 @@ func installationOf(trees Trees, name string) syntax.Installation {
 	if trees.RealChoice().isNeighbour(trees.Dir) { // a neighbour brings its objects itself
 		return syntax.Installation{}
 	}
-	dir, known := trees.OfPack()
+	tree, known := trees.OfPack()
 	if known == nil {
 		return syntax.Installation{}
 	}
 	in := syntax.Installation{Fakes: known.ClusterFakes, Replaceable: append([]string{"Node", "StorageClass"}, known.Neighbour.Singletons...)}
-	for _, o := range objects.ParseConcrete(known.Source(), []byte(known.Cluster(dir))) {
+	for _, o := range objects.ParseConcrete(known.Source(), []byte(known.Cluster(tree.Tree.Dir))) {
 		if o.GetKind() != objects.CRDKind {
 			in.Objects = append(in.Objects, o.Object)
 		}
 	}
-	tree, _ := trees.Config() // OfPack has read it
 	if namespace := tree.Main.Namespace; known.IsMovedTo(namespace) {
 		in.Objects = append(in.Objects, map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}})
 	}

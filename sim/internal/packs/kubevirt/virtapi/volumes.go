@@ -1,7 +1,6 @@
 package virtapi
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -130,17 +129,20 @@ func volumesAfter(spec map[string]any, c *volumeChange) map[string]any {
 
 // checkChange fails if the spec of a VMI already has the added volume, or has no hot-plugged volume to remove.
 func (r *request) checkChange(spec map[string]any, c *volumeChange) error {
-	plugged := hotplug.InSpec(spec)
+	withClaim := map[string]facts.ClaimVolume{}
+	for _, volume := range facts.ClaimVolumes(spec) {
+		withClaim[volume.Name] = volume
+	}
 	for _, volume := range jsonobj.Items(spec, "volumes") {
 		name := jsonobj.String(volume, "name")
-		claim := cmp.Or(jsonobj.String(volume, "dataVolume", "name"), jsonobj.String(volume, "persistentVolumeClaim", "claimName"))
+		claim := withClaim[name].Claim
 		switch {
 		case c.adds() && name == c.name:
 			return r.conflict("Unable to add volume [%s] because volume with that name already exists", name)
 		case c.adds() && claim != "" && claim == c.claim:
 			return r.conflict("Unable to add volume source [%s] because it already exists", claim)
 		case c.adds() || !slices.Contains([]string{name, claim}, c.name):
-		case !plugged.Has(name):
+		case !withClaim[name].IsHotplugged:
 			return r.conflict("Unable to remove volume [%s] because it is not hotpluggable", name)
 		default:
 			return nil

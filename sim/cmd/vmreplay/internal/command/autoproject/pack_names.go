@@ -47,9 +47,9 @@ func (c *Checkout) writeOwnScenario(s *scenariofiles.Selection, name string) (st
 		}
 		return name, nil
 	}
-	dir, known := s.Trees.OfPack()
+	tree, known := s.Trees.OfPack()
 	if sc := scenarioOf(known, name); sc != nil {
-		return c.writeScenario(dir, sc, "")
+		return c.writeScenario(tree.Tree.Dir, sc, "")
 	}
 	return "", nil
 }
