@@ -77,9 +77,8 @@ func TestGateRejectsValuesThatItCannotApply(t *testing.T) {
 	}
 }
 
-func TestValuesReachTheProgramOfAPack(t *testing.T) {
-	r := newSwitchesRepository(t)
-	t.Chdir(r.dir)
+// addSwitchesChart adds a chart whose values set the namespace and one argument of the controller.
+func (r *repository) addSwitchesChart() {
 	r.write("chart/Chart.yaml", "{apiVersion: v2, name: switches, version: 1.0.0}")
 	r.write("chart/values.yaml", "{namespace: kube-system, flag: --zone=south}")
 	r.write("chart/templates/controller.yaml", `apiVersion: apps/v1
@@ -87,6 +86,12 @@ kind: Deployment
 metadata: {name: switches-controller, namespace: "{{ .Values.namespace }}"}
 spec: {template: {spec: {containers: [{name: controller, image: switches, args: [/switches/start.sh, "{{ .Values.flag }}"]}]}}}
 `)
+}
+
+func TestValuesReachTheProgramOfAPack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	t.Chdir(r.dir)
+	r.addSwitchesChart()
 	r.write("ours.yaml", "switches: {namespace: ours, flag: --zone=north}")
 	r.write("unknown-flag.yaml", "flag: --no-such-flag")
 	r.write("misspelled.yaml", "falg: --no-such-flag")

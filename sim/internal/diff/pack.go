@@ -29,7 +29,7 @@ func (c *OperatorPair) comparePack(t *loop.T) {
 		return
 	}
 	var all []*packCase
-	for _, sc := range p.Subject.Operator.Profile.Scenarios() {
+	for _, sc := range p.Subject.Operator.ProfileScenarios() {
 		run := func(t *loop.T) (*behaviour.Observation, bool) { return c.runOfPack(t, &sc) }
 		if !p.Folders.ReplacedByUser(sc.Name) {
 			all = append(all, &packCase{SharedCase: c.Written(sc.Name, sc.Text, nil), run: run, kinds: kindsIn(sc.Text), lead: &lead{pack: &sc}})

@@ -77,7 +77,7 @@ type Profile struct {
 	// ClusterFakes name the fakes that generated scenarios need, in addition to those of a working cluster.
 	ClusterFakes []string
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
-	// converting them takes 0.2 s, which a command in any other repository should not pay.
+	// converting them takes 0.2 s, which a command in any other repository should not pay. Run those of ScenariosIn.
 	Scenarios func() []ProfileScenario
 	// ScenarioNamespace is the namespace in which those scenarios expect the program, if its installation may choose another.
 	ScenarioNamespace string
@@ -116,12 +116,20 @@ func (p *Profile) IsMovedTo(namespace string) bool {
 	return p.ScenarioNamespace != "" && namespace != "" && namespace != p.ScenarioNamespace
 }
 
-// TextFor returns the text of one of the profile's scenarios for a program that runs in a namespace.
-func (p *Profile) TextFor(sc ProfileScenario, namespace string) []byte {
+// ScenariosIn returns the profile's scenarios for a program that runs in a namespace.
+func (p *Profile) ScenariosIn(namespace string) []ProfileScenario {
+	all := slices.Clone(p.Scenarios())
 	if !p.IsMovedTo(namespace) {
-		return sc.Text
+		return all
 	}
-	return bytes.ReplaceAll(sc.Text, []byte(p.ScenarioNamespace), []byte(namespace))
+	from, to := []byte(p.ScenarioNamespace), []byte(namespace)
+	for i, sc := range all {
+		all[i].Text = bytes.ReplaceAll(sc.Text, from, to)
+		if sc.WithVerdicts != nil {
+			all[i].WithVerdicts = bytes.ReplaceAll(sc.WithVerdicts, from, to)
+		}
+	}
+	return all
 }
 
 // Fits reports whether dir is a checkout of the product.

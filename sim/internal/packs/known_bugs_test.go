@@ -74,7 +74,7 @@ func TestTheManualListsTheBugsWithoutAFix(t *testing.T) {
 func TestScenariosFollowTheNamespaceOfTheProgram(t *testing.T) {
 	p := operator.NeighbourProfile("kube-ovn")
 	i := slices.IndexFunc(p.Scenarios(), func(sc operator.ProfileScenario) bool { return sc.Name == "leader-election" })
-	text := string(p.TextFor(p.Scenarios()[i], "ours"))
+	text := string(p.ScenariosIn("ours")[i].Text)
 	if strings.Contains(text, "kube-system") || !strings.Contains(text, "leaderOnly: ours/kube-ovn-controller") {
 		t.Errorf("want the Lease in the program's namespace, got\n%s", text)
 	}

@@ -62,8 +62,7 @@ func (ps *PackScenarios) Run(t *loop.T) {
 
 // Write writes a scenario into the temporary folder, and saves it in the folder of --keep.
 func (ps *PackScenarios) Write(sc operator.ProfileScenario) (path string, err error) {
-	o := ps.Subject.Operator
-	if path, err = ps.Scratch.WriteText(sc.Name, o.Profile.TextFor(sc, o.Pod.Namespace)); err != nil {
+	if path, err = ps.Scratch.WriteText(sc.Name, sc.Text); err != nil {
 		return "", err
 	}
 	return path, ps.Folders.ExportFile(sc.Name, path)

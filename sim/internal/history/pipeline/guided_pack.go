@@ -27,7 +27,7 @@ func (p *Pipeline) packScenariosFor(goal *directed.Goal) []operator.ProfileScena
 	if len(chosen) == 0 {
 		return nil
 	}
-	all := p.Subject.Operator.Profile.Scenarios()
+	all := p.Subject.Operator.ProfileScenarios()
 	var texts []string
 	for _, sc := range all {
 		texts = append(texts, string(sc.Text))

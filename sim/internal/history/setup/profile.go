@@ -9,14 +9,14 @@ import (
 
 // PackScenarios returns the scenarios of a pack from which a search starts, unless the user has chosen kinds.
 func (s *OperatorUnderTest) PackScenarios() []operator.ProfileScenario {
-	return slices.DeleteFunc(slices.Clone(scenariosOfPack(s)), func(sc operator.ProfileScenario) bool { return !s.Selected.Has(sc.Name) })
+	return slices.DeleteFunc(scenariosOfPack(s), func(sc operator.ProfileScenario) bool { return !s.Selected.Has(sc.Name) })
 }
 
 func scenariosOfPack(s *OperatorUnderTest) []operator.ProfileScenario {
-	if s.Operator.Profile == nil || len(s.Choice.Kinds) > 0 {
+	if len(s.Choice.Kinds) > 0 {
 		return nil
 	}
-	return s.Operator.Profile.Searched()
+	return slices.DeleteFunc(s.Operator.ProfileScenarios(), func(sc operator.ProfileScenario) bool { return sc.Unsearched })
 }
 
 // announceProfile says what a pack supplies, because the repository does not state it.

@@ -25,6 +25,14 @@ func (opts *Options) adoptProfile(dir string) *operator.Profile {
 	return p
 }
 
+// ProfileScenarios returns the scenarios of the operator's profile, if it has one, for the namespace in which the operator runs.
+func (o *Operator) ProfileScenarios() []operator.ProfileScenario {
+	if o.Profile == nil {
+		return nil
+	}
+	return o.Profile.ScenariosIn(o.Pod.Namespace)
+}
+
 // installFromProfile is installFromRepository for a profile that has Kinds.
 func installFromProfile(o *Operator, options Options) (own, installed []objects.RepositoryObject, _ error) {
 	p := o.Profile

@@ -135,7 +135,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selecti
 		return nil, err
 	}
 	o.Dir, o.Keep = dir, folder
-	if err := export(ctx, o, known, args, wantsAll, withVerdicts); err != nil {
+	if err := export(ctx, o, args, wantsAll, withVerdicts); err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -217,13 +217,13 @@ func prefixOf(dir string) string {
 
 // export discovers the program, and saves the pack's scenarios with their CRDs and trees in the folder o.Keep.
 // Unless wantsAll is set, it leaves out the scenarios that args do not name, because saving all takes longer than a run.
-func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, args []string, wantsAll, withVerdicts bool) error {
+func export(ctx context.Context, o *pipeline.Options, args []string, wantsAll, withVerdicts bool) error {
 	p, err := pipeline.Open(ctx, o, pipeline.Role{})
 	if err != nil {
 		return err
 	}
 	defer p.Close()
-	for i, sc := range known.Scenarios() {
+	for i, sc := range p.Subject.Operator.ProfileScenarios() {
 		// The first scenario brings the CRDs and trees, which the user's own files need too.
 		if i > 0 && !wantsAll && !slices.ContainsFunc(args, func(arg string) bool { return mayName(arg, sc.Name) }) {
 			continue

@@ -42,13 +42,16 @@ func (c *Checkout) writePackScenarios(s *scenariofiles.Selection, args []string)
 // writeOwnScenario returns the argument for a scenario of the checkout's own pack, or "" if the pack has none of that name.
 func (c *Checkout) writeOwnScenario(s *scenariofiles.Selection, name string) (string, error) {
 	if _, known := find(s); known != nil {
-		if scenarioOf(known, name) == nil {
+		if scenarioOf(known, "", name) == nil {
 			return "", nil
 		}
 		return name, nil
 	}
 	tree, known := s.Trees.OfPack()
-	if sc := scenarioOf(known, name); sc != nil {
+	if known == nil {
+		return "", nil
+	}
+	if sc := scenarioOf(known, tree.Main.Namespace, name); sc != nil {
 		return c.writeScenario(tree.Tree.Dir, sc, "")
 	}
 	return "", nil
@@ -71,7 +74,7 @@ func OpenNeighbourScenario(t *scenariofiles.Trees, name string) (*Checkout, erro
 func (c *Checkout) writeNeighbourScenario(t *scenariofiles.Trees, name string) (string, error) {
 	folders := t.RealChoice().Folders()
 	for _, other := range slices.Sorted(maps.Keys(folders)) {
-		sc := scenarioOf(operator.ProfileOf(folders[other]), name)
+		sc := scenarioOf(operator.ProfileOf(folders[other]), "", name)
 		if sc == nil {
 			continue
 		}
@@ -83,12 +86,12 @@ func (c *Checkout) writeNeighbourScenario(t *scenariofiles.Trees, name string) (
 	return "", nil
 }
 
-// scenarioOf returns the scenario with a name of a profile, which may be nil.
-func scenarioOf(p *operator.Profile, name string) *operator.ProfileScenario {
+// scenarioOf returns the scenario with a name of a profile, which may be nil. namespace is that of the program, or "" for the usual one.
+func scenarioOf(p *operator.Profile, namespace, name string) *operator.ProfileScenario {
 	if p == nil {
 		return nil
 	}
-	all := p.Scenarios()
+	all := p.ScenariosIn(namespace)
 	if i := slices.IndexFunc(all, func(sc operator.ProfileScenario) bool { return sc.Name == name }); i >= 0 {
 		return &all[i]
 	}

@@ -179,9 +179,9 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 		names = append(names, nameOf(path))
 	}
 	if head := p.head.operator; head != nil && head.Subject.Operator.Profile != nil {
-		for _, sc := range head.Subject.Operator.Profile.Scenarios() {
+		for _, sc := range head.Subject.Operator.ProfileScenarios() {
 			if names = append(names, sc.Name); sc.Name == name {
-				if err := checkPackFitsBase(sc, p.base.operator.Subject.Operator.Profile); err != nil {
+				if err := checkPackFitsBase(sc, p.base.operator.Subject.Operator); err != nil {
 					return "", err
 				}
 				path, err := head.Pack.Write(sc)
