@@ -92,6 +92,15 @@ func TestWorkingClusterHasTheFakesOfTheInstallation(t *testing.T) {
 	}
 }
 
+func TestSchemaLetsAScenarioRemoveAnImpliedFake(t *testing.T) {
+	schema := string(scenario.JSONSchema(packs.Simulator().Catalog()))
+	for _, entry := range []string{`"-kubelet"`, `"-virt-handler"`, `"-cdi"`} {
+		if !strings.Contains(schema, entry) {
+			t.Errorf("want the entry %s among the fakes of the schema", entry)
+		}
+	}
+}
+
 // A saved finding holds the expanded text of its scenario.
 func TestExpandedScenarioKeepsItsOmissions(t *testing.T) {
 	catalog := installingCatalog(t)

@@ -39,7 +39,7 @@ func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
 	f.Type = "a list, or cluster for a working cluster in which pods run, workloads get pods, claims get volumes and Services get endpoints"
 	f.Schema = func() syntax.Schema {
 		known := append([]string{wholeCluster}, d.Catalog.Fakes...)
-		for _, part := range d.Catalog.Cluster.Fakes {
+		for _, part := range d.Catalog.Fakes { // an installation or another fake may imply any of them
 			known = append(known, "-"+part)
 		}
 		list := syntax.ListOf(syntax.Words(known))
