@@ -70,11 +70,21 @@ func (m *Meter) end(total bool) {
 		fmt.Fprint(m.W, "\r\x1b[K")
 	}
 	if took := time.Since(m.Began); total {
-		fmt.Fprintf(m.W, "%s: %d schedules in %s, %.0f/s\n", m.Name, m.last.Done, took.Round(100*time.Millisecond), rate(m.last.Done, took))
+		fmt.Fprintf(m.W, "%s: %d schedules in %s, %s\n", m.Name, m.last.Done, took.Round(100*time.Millisecond), rate(m.last.Done, took))
 	}
 }
 
-func rate(n int, took time.Duration) float64 { return float64(n) / max(took.Seconds(), 0.001) }
+// rate describes the speed of a search. Real controllers need seconds for one schedule, which would round to "0/s".
+func rate(n int, took time.Duration) string {
+	seconds := max(took.Seconds(), 0.001)
+	switch {
+	case n == 0:
+		return "none finished"
+	case float64(n) < seconds:
+		return fmt.Sprintf("%.1fs each", seconds/float64(n))
+	}
+	return fmt.Sprintf("%.0f/s", float64(n)/seconds)
+}
 
 // meterLine renders a bar with the number and rate of schedules, the decision points covered, the
 // failures and the remaining time.
@@ -88,7 +98,7 @@ func meterLine(name string, p faults.SearchProgress, took, limit time.Duration) 
 	if p.Of > 0 { // a guided search counts only its runs
 		counts = fmt.Sprintf("%d of %d points, %d failed, %s, ", p.Points, p.Of, p.Red, render.Plural(p.Causes, "finding"))
 	}
-	return fmt.Sprintf("%s %s %s: %d schedules, %.0f/s, %s%s left", name, bar(share), p.Phase, p.Done, rate(p.Done, took), counts, max(left, 0).Round(time.Second))
+	return fmt.Sprintf("%s %s %s: %d schedules, %s, %s%s left", name, bar(share), p.Phase, p.Done, rate(p.Done, took), counts, max(left, 0).Round(time.Second))
 }
 
 // bar renders a share between 0 and 1.
