@@ -60,7 +60,7 @@ func checkValid(a *cli.App, scenarios []*run.LoadedScenario) string {
 	var b strings.Builder
 	if a.Verbose {
 		for _, s := range scenarios {
-			fmt.Fprintf(&b, "%s: valid, for %d variants of %s\n", render.OnOneLine(s.Pos.File), len(s.Variants()), cmp.Or(s.Type(), "the cluster alone"))
+			fmt.Fprintf(&b, "%s: valid, for %d variants of %s\n", render.OnOneLine(s.Pos.File), len(s.Variants()), cmp.Or(s.Product(), s.Type(), "the cluster alone"))
 		}
 	}
 	if len(scenarios) == 1 {

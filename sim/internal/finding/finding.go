@@ -146,7 +146,7 @@ func (f *Finding) lasts() string {
 	if heals.Way == consequence.ByItself { // a check may also accept that the work has been given up
 		return "the state " + heals.String() + ", as far as the check can tell"
 	}
-	return "the state " + heals.String()
+	return "the state " + heals.Describe(f.Account.Product)
 }
 
 // builtInMessage returns the first line of a built-in check's message, since no scenario file

@@ -23,6 +23,8 @@ type Controller struct {
 	// Tree names the source tree of the code; empty means the one given on the command line.
 	// Program is the name of the program in that tree, if it differs from Name.
 	Tree, Program string
+	// Product is the name by which users know the program of that tree, or "" if no pack knows the tree.
+	Product string `json:"-"`
 	// Lease is the key of the Lease for leader election, or empty if there is no election. Only the
 	// leader reconciles.
 	Lease string
@@ -95,6 +97,7 @@ A scenario tests the variants of one controller type. A controller of another ty
     variant: all`)
 	return f.Then(func(n *yaml.Node) {
 		for _, c := range all {
+			c.Product = d.installation.products[c.Name]
 			*to = append(*to, c.all()...)
 		}
 		pinOtherTrees(*to)
@@ -214,6 +217,9 @@ func (s *Scenario) Type() string { return s.underTest().Type }
 
 // Tree returns the name of the source tree of the controllers without a pinned variant, or "".
 func (s *Scenario) Tree() string { return s.underTest().Tree }
+
+// Product returns the product of the controllers without a pinned variant, or "".
+func (s *Scenario) Product() string { return s.underTest().Product }
 
 func (s *Scenario) underTest() Controller {
 	if c := firstUnpinned(s.Controllers); c != nil {

@@ -16,8 +16,9 @@ import (
 // without its namespace.
 type installation struct {
 	objects     []Object
-	replaceable []string // the kinds of which the scenario's objects replace all of the installation's
-	fakes       []string // what "fakes: cluster" also includes
+	replaceable []string          // the kinds of which the scenario's objects replace all of the installation's
+	fakes       []string          // what "fakes: cluster" also includes
+	products    map[string]string // by the name of a controller
 }
 
 // findInstallation returns the installation for the scenario's controllers. Its objects have the position of their controller.
@@ -25,6 +26,7 @@ func (d *document) findInstallation() (all installation) {
 	if d.Catalog.Installed == nil {
 		return all
 	}
+	all.products = map[string]string{}
 	controllers := itemsIn(d.Root, "controllers")
 	for _, c := range controllers {
 		tree := yamledit.Text(c, "tree")
@@ -32,6 +34,7 @@ func (d *document) findInstallation() (all installation) {
 			continue
 		}
 		product := d.Catalog.Installed(tree)
+		all.products[yamledit.Text(c, "name")] = product.Product
 		all.replaceable = append(all.replaceable, product.Replaceable...)
 		all.fakes = append(all.fakes, product.Fakes...)
 		for _, content := range product.Objects {

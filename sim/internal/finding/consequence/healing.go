@@ -1,6 +1,7 @@
 package consequence
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -32,14 +33,18 @@ type Healing struct {
 }
 
 // String describes the healing in a few words, or returns "" if it is unknown.
-func (h Healing) String() string {
+func (h Healing) String() string { return h.Describe("") }
+
+// Describe is String with the name of the program whose restart was tried. The name may be "".
+func (h Healing) Describe(program string) string {
+	program = cmp.Or(program, "the operator")
 	switch after := syntax.ShortDuration(h.After.Duration); {
 	case h.Way == ByItself:
 		return "recovers after " + after
 	case h.Way == AtRestart && h.After.Duration < pastResync:
-		return "recovers when the operator restarts, and not within " + after + " otherwise"
+		return "recovers when " + program + " restarts, and not within " + after + " otherwise"
 	case h.Way == AtRestart:
-		return "recovers only when the operator restarts"
+		return "recovers only when " + program + " restarts"
 	case h.Way == Never:
 		return "never recovers"
 	}

@@ -3,6 +3,7 @@ package narrate
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
@@ -29,5 +30,18 @@ func TestTitleAndEffectOfACheck(t *testing.T) {
 		if got := strings.Join(append([]string{a.Title, f.ReplacedTitle()}, a.Effect...), "|"); got != test.want {
 			t.Errorf("want %q, got %q", test.want, got)
 		}
+	}
+}
+
+func TestOperatorHasTheNameOfItsProduct(t *testing.T) {
+	event := step("operator", engine.VerbDeliver, "Pod", "default/a", engine.Added)
+	f := failure(&engine.Trace{Steps: []engine.Step{event}})
+	f.Run.Scenario.Controllers[0].Product = "Toy"
+	f.Check.Name = check.NoLeak
+	f.Faults = []engine.Fault{{Point: event.Point.String(), Delay: time.Second}}
+	a := f.Account()
+	const want = "Toy|Goroutines keep running after Toy stops|Toy sees the new Pod a 1 s late"
+	if got := strings.Join(append([]string{a.Product, a.Title}, a.Faults...), "|"); got != want {
+		t.Errorf("want %q, got %q", want, got)
 	}
 }

@@ -23,12 +23,12 @@ func (f *FailingRun) crash() (a render.Account) {
 	if i := slices.IndexFunc(f.Run.Exits, func(e run.Exit) bool { return e.Panicked == panicked }); i >= 0 {
 		e := f.Run.Exits[i]
 		if e.Value == "" {
-			return render.Account{Title: actor(e.Process) + " exits" + f.after()}
+			return render.Account{Title: actor(f.Run.Scenario, e.Process) + " exits" + f.after()}
 		}
-		return render.Account{Title: actor(e.Process) + " panics" + f.after(), Effect: append([]string{"panic: " + e.Value}, panicStack(e.Stack, f.Mark)...)}
+		return render.Account{Title: actor(f.Run.Scenario, e.Process) + " panics" + f.after(), Effect: append([]string{"panic: " + e.Value}, panicStack(e.Stack, f.Mark)...)}
 	}
 	if recovered := f.Run.Trace.Recovered; panicked && len(recovered) > 0 {
-		a.Title = actor(recovered[0].Process) + " panics" + f.after()
+		a.Title = actor(f.Run.Scenario, recovered[0].Process) + " panics" + f.after()
 		a.Effect = []string{"panic: " + recovered[0].Text, "a library recovers the panic, but the work is not done"}
 	}
 	return a
@@ -54,8 +54,8 @@ func (f *FailingRun) denial() render.Account {
 		role = "a role that applies in namespace " + d.Namespace
 	}
 	return render.Account{
-		Title:   fmt.Sprintf("%s lacks the permission to %s", actor(d.Process), d.Permission),
-		Effect:  []string{action(&engine.Step{Point: d.Point}) + " fails with 403 Forbidden"},
+		Title:   fmt.Sprintf("%s lacks the permission to %s", actor(f.Run.Scenario, d.Process), d.Permission),
+		Effect:  []string{action(f.Run.Scenario, &engine.Step{Point: d.Point}) + " fails with 403 Forbidden"},
 		Conduct: d.Causes,
 		Remedy:  "add " + d.Permission.Rule() + " to " + role,
 	}
@@ -77,7 +77,7 @@ func (f *FailingRun) duplicate() render.Account {
 	}
 	slices.Sort(names)
 	kind := state.BareKind(made.Ref.Kind)
-	a := render.Account{Title: actor(f.Check.After.Process) + " creates one " + kind + " too many"}
+	a := render.Account{Title: actor(f.Run.Scenario, f.Check.After.Process) + " creates one " + kind + " too many"}
 	a.Effect = []string{fmt.Sprintf("%s is created as number %d of its kind", nameOf(made.Ref), len(names))}
 	if owner != "" {
 		a.Title = owner + " gets one " + kind + " too many"
@@ -116,7 +116,7 @@ func (f *FailingRun) unseenTwin(step int) []string {
 			continue
 		}
 		if c := s.Changes[0]; watched && c.Ref.Kind == made.Ref.Kind && !seen[c.Ref.Key()] && metadata(c.After).GetGenerateName() == metadata(made.After).GetGenerateName() {
-			return []string{fmt.Sprintf("%s creates %s while its cache still lacks %s", actor(process), made.Ref.Name, c.Ref.Name)}
+			return []string{fmt.Sprintf("%s creates %s while its cache still lacks %s", actor(f.Run.Scenario, process), made.Ref.Name, c.Ref.Name)}
 		}
 	}
 	return nil
@@ -155,7 +155,7 @@ func (f *FailingRun) growth() (a render.Account) {
 		return f.isTested(s.Point.Process) && changes(s) && s.Changes[0].Type == engine.Added
 	}); i >= 0 {
 		s := &f.Run.Trace.Steps[i]
-		a.Title = actor(s.Point.Process) + " never stops creating " + state.BareKind(s.Changes[0].Ref.Kind) + " objects"
+		a.Title = actor(f.Run.Scenario, s.Point.Process) + " never stops creating " + state.BareKind(s.Changes[0].Ref.Kind) + " objects"
 		a.Effect = []string{"the objects pile up until the run ends; the last one is " + nameOf(s.Changes[0].Ref)}
 	}
 	return a
@@ -164,7 +164,7 @@ func (f *FailingRun) growth() (a render.Account) {
 // writeLoop describes an operator that keeps changing an object.
 func (f *FailingRun) writeLoop() (a render.Account) {
 	if s := f.mostFrequent(changes); s != nil {
-		a.Title = actor(s.Point.Process) + " never stops " + action(s)
+		a.Title = actor(f.Run.Scenario, s.Point.Process) + " never stops " + action(f.Run.Scenario, s)
 		a.Effect = []string{nameOf(s.Changes[0].Ref) + " keeps changing until the run ends, although the user changes nothing"}
 		if fields := changedFields(s.Changes[0]); len(fields) > 0 {
 			a.Conduct = []string{"each of these writes changes " + enumerate(fields) + ", which starts another reconcile"}
@@ -184,7 +184,7 @@ func (f *FailingRun) hotLoop() render.Account {
 	}
 	a.Title = f.operator() + " is in a hot loop"
 	if s != nil {
-		a.Title += ", " + action(s)
+		a.Title += ", " + action(f.Run.Scenario, s)
 		count := 0
 		for i := range f.Run.Trace.Steps {
 			if f.Run.Trace.Steps[i].Point.Name() == s.Point.Name() {

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A lag sums up the delayed events of one watch. sentence is the index of the sentence that describes them.
@@ -19,7 +20,7 @@ type lag struct {
 }
 
 // Faults returns one sentence for each fault of a run. All delays of one watch share a sentence.
-func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
+func Faults(sc *run.LoadedScenario, t *engine.Trace, faults []engine.Fault) (sentences []string) {
 	lags := map[[2]string]*lag{}
 	for _, f := range faults {
 		i := slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
@@ -34,25 +35,25 @@ func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
 		}
 		p := t.Steps[i].Point
 		if p.Verb != engine.VerbDeliver || f.Effect != nil {
-			sentences = append(sentences, injected(&t.Steps[i], f))
+			sentences = append(sentences, injected(sc, &t.Steps[i], f))
 			continue
 		}
 		l := lags[[2]string{p.Process, p.Kind}]
 		if l == nil {
 			lags[[2]string{p.Process, p.Kind}] = &lag{len(sentences), 1, f.Delay}
-			sentences = append(sentences, fmt.Sprintf("%s sees %s %s late", actor(p.Process), news(p), span(f.Delay)))
+			sentences = append(sentences, fmt.Sprintf("%s sees %s %s late", actor(sc, p.Process), news(p), span(f.Delay)))
 			continue
 		}
 		l.events++
 		l.longest = max(l.longest, f.Delay)
-		sentences[l.sentence] = fmt.Sprintf("%s sees %d %s events up to %s late", actor(p.Process), l.events, state.BareKind(p.Kind), span(l.longest))
+		sentences[l.sentence] = fmt.Sprintf("%s sees %d %s events up to %s late", actor(sc, p.Process), l.events, state.BareKind(p.Kind), span(l.longest))
 	}
 	return sentences
 }
 
 // injected describes a fault at a step.
-func injected(s *engine.Step, f engine.Fault) string {
-	what, who := action(s), actor(s.Point.Process)
+func injected(sc *run.LoadedScenario, s *engine.Step, f engine.Fault) string {
+	what, who := action(sc, s), actor(sc, s.Point.Process)
 	if s.Point.Process == engine.User {
 		what = "the user's action (" + what + ")"
 	}

@@ -57,7 +57,10 @@ func (f *FailingRun) Account() render.Account {
 		a.Conduct = f.keyFate()
 	}
 	a.Title = capitalized(a.Title)
-	a.Faults = Faults(f.Run.Trace, f.Faults)
+	if controllers := f.Run.Scenario.Controllers; len(controllers) == 1 {
+		a.Product = controllers[0].Product
+	}
+	a.Faults = Faults(f.Run.Scenario, f.Run.Trace, f.Faults)
 	return a
 }
 
@@ -128,7 +131,7 @@ func (f *FailingRun) describe() render.Account {
 	case *check.ComplaintsEnd:
 		a.Title = "a status keeps reporting that an existing object is missing"
 	case *check.KeepsMaking:
-		a.Title = actor(demand.By) + " stops creating its periodic " + state.BareKind(demand.Kind)
+		a.Title = actor(f.Run.Scenario, demand.By) + " stops creating its periodic " + state.BareKind(demand.Kind)
 	case *check.LeaderOnly, *check.LeaderStops:
 		a.Title, a.Remedy = "a replica writes although it is not the leader", "stop all work when the lease is lost"
 	}
@@ -202,7 +205,7 @@ func (f *FailingRun) isTested(process string) bool {
 // operator names the code under test as a whole.
 func (f *FailingRun) operator() string {
 	if controllers := f.Run.Scenario.Controllers; len(controllers) == 1 {
-		return actor(controllers[0].Name)
+		return actor(f.Run.Scenario, controllers[0].Name)
 	}
 	return "the operator"
 }

@@ -52,7 +52,7 @@ func TestFaults(t *testing.T) {
 		step("operator", engine.VerbDeliver, "Widget", "default/one", engine.Modified),
 	}}
 	at := func(i int) string { return trace.Steps[i].Point.String() }
-	got := Faults(trace, []engine.Fault{
+	got := Faults(failure(trace).Run.Scenario, trace, []engine.Fault{
 		{Point: at(0), Effect: fault.Status(500)},
 		{Point: at(2), Delay: time.Minute},
 		{Point: at(1), Delay: 5 * time.Millisecond},

@@ -21,10 +21,10 @@ func (f *FailingRun) burst() render.Account {
 	}
 	fails := "the reconcile"
 	if b.Failed >= 0 {
-		fails = action(&f.Run.Trace.Steps[b.Failed])
+		fails = action(f.Run.Scenario, &f.Run.Trace.Steps[b.Failed])
 	}
 	return render.Account{
-		Title: actor(b.Process) + " retries " + b.Key + " without back-off",
+		Title: actor(f.Run.Scenario, b.Process) + " retries " + b.Key + " without back-off",
 		Effect: []string{fmt.Sprintf("while %s fails, the key is reconciled %d times in %s",
 			fails, state.BurstRetries, span((b.To - b.From).Round(time.Millisecond)))},
 	}

@@ -71,7 +71,7 @@ func (f *FailingRun) rejectedWrite(object engine.Ref, after int) string {
 	if i <= after || changes(&f.Run.Trace.Steps[i]) {
 		return ""
 	}
-	return action(&f.Run.Trace.Steps[i]) + " fails with 422 Invalid"
+	return action(f.Run.Scenario, &f.Run.Trace.Steps[i]) + " fails with 422 Invalid"
 }
 
 // reconcilesAfter reports whether the operator takes a key from a queue or sends a request after a step. A reconcile

@@ -25,7 +25,7 @@ func (f *FailingRun) retry(a *render.Account) {
 	if failed < 0 || f.lastStep(func(s *engine.Step) bool { return s.Point.Name() == steps[failed].Point.Name() }) > failed {
 		return
 	}
-	who, process := actor(steps[failed].Point.Process), steps[failed].Point.Process
+	who, process := actor(f.Run.Scenario, steps[failed].Point.Process), steps[failed].Point.Process
 	traced := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == protocol.QueueGet && n.Process == process })
 	again := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == protocol.QueueGet && n.Process == process && n.After > failed })
 	switch {
@@ -55,9 +55,9 @@ func (f *FailingRun) earlierWrite(step int) string {
 	for i := step - 1; i >= first && steps[step].At-steps[i].At < sameReconcile; i-- {
 		if s := &steps[i]; s.Point.Process == steps[step].Point.Process && changes(s) {
 			if fields := changedFields(s.Changes[0]); len(fields) > 0 {
-				return action(s) + " (" + enumerate(fields) + ")"
+				return action(f.Run.Scenario, s) + " (" + enumerate(fields) + ")"
 			}
-			return action(s)
+			return action(f.Run.Scenario, s)
 		}
 	}
 	return ""

@@ -8,12 +8,21 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
-// actor names a process in a sentence.
-func actor(process string) string {
-	if process == "operator" || process == engine.User {
+// operatorProcess is the name that generated scenarios and those of packs give to the program under test.
+const operatorProcess = "operator"
+
+// actor names a process of a scenario in a sentence. The operator has the name of its product, if a pack knows that.
+func actor(sc *run.LoadedScenario, process string) string {
+	for _, c := range sc.Controllers {
+		if process == operatorProcess && c.Name == process && c.Product != "" {
+			return c.Product
+		}
+	}
+	if process == operatorProcess || process == engine.User {
 		return "the " + process
 	}
 	return process
@@ -58,7 +67,7 @@ var gerunds = map[string]string{
 }
 
 // action describes a step as the subject of a sentence: "creating Job sample-4".
-func action(s *engine.Step) string {
+func action(sc *run.LoadedScenario, s *engine.Step) string {
 	p := s.Point
 	switch gerund := gerunds[p.Verb]; {
 	case p.Verb == engine.VerbDeliver:
@@ -66,9 +75,9 @@ func action(s *engine.Step) string {
 	case p.Verb == engine.VerbCall:
 		return "the call " + strings.Join(strings.Fields(p.Detail+" "+p.Kind+" "+p.Object), " ")
 	case p.Verb == engine.VerbStart:
-		return actor(p.Process)
+		return actor(sc, p.Process)
 	case gerund == "":
-		return "the step \"" + p.Action() + "\" of " + actor(p.Process)
+		return "the step \"" + p.Action() + "\" of " + actor(sc, p.Process)
 	case p.Detail != "" && p.Verb != "list" && p.Verb != "watch":
 		return gerund + " the " + p.Detail + " of " + target(s)
 	default:

@@ -4,6 +4,8 @@ package render
 // discarded after the analysis.
 type Account struct {
 	Title string `json:"title"`
+	// Product is the name by which users know the only program of the run, or "".
+	Product string `json:"product,omitempty"`
 	// Faults describes the injected faults.
 	Faults []string `json:"faults,omitempty"`
 	Effect []string `json:"effect,omitempty"`

@@ -61,6 +61,8 @@ type Cluster struct {
 
 // An Installation is what the program of a product needs in every scenario.
 type Installation struct {
+	// Product is the name by which users know the program.
+	Product string
 	// Objects are added to the initial objects, except for those of which the scenario has its own version.
 	Objects []map[string]any
 	// Replaceable lists the kinds of which one object of the scenario replaces all of Objects.

@@ -131,7 +131,7 @@ func (s *LogSearch) describeNearest(ctx context.Context) *Nearest {
 			a.survivesRestart = survivesRestart(r)
 			a.trace = r.Trace
 		}
-		trigger = append(trigger, narrate.Faults(a.trace, a.schedule)...)
+		trigger = append(trigger, narrate.Faults(a.start.player.Scenario, a.trace, a.schedule)...)
 	}
 	n := &Nearest{ID: a.start.Keep(a.schedule), Trigger: trigger, Blocker: s.blocker()}
 	for i, differences := range a.progress.differences {

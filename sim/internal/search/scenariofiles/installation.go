@@ -35,13 +35,13 @@ func installations(trees Trees) func(tree string) syntax.Installation {
 func installationOf(trees Trees, name string) syntax.Installation {
 	trees.Dir = cmp.Or(name, trees.Dir)
 	if trees.RealChoice().isNeighbour(trees.Dir) { // a neighbour brings its objects itself
-		return syntax.Installation{}
+		return syntax.Installation{Product: cmp.Or(operator.NeighbourProfile(trees.Dir), &operator.Profile{}).Product}
 	}
 	tree, known := trees.OfPack()
 	if known == nil {
 		return syntax.Installation{}
 	}
-	in := syntax.Installation{Fakes: known.ClusterFakes, Replaceable: append([]string{"Node", "StorageClass"}, known.Neighbour.Singletons...)}
+	in := syntax.Installation{Product: known.Product, Fakes: known.ClusterFakes, Replaceable: append([]string{"Node", "StorageClass"}, known.Neighbour.Singletons...)}
 	for _, o := range objects.ParseConcrete(known.Source(), []byte(known.Cluster(tree.Tree.Dir))) {
 		if o.GetKind() != objects.CRDKind {
 			in.Objects = append(in.Objects, o.Object)
