@@ -56,7 +56,7 @@ func views(reports []*Report) []render.SearchSummary {
 	for i, r := range reports {
 		s := &all[i]
 		*s = render.SearchSummary{
-			Scenario: r.Scenario, Variant: r.Variant, File: cmp.Or(r.Sample, r.Path), Module: r.Module,
+			Scenario: r.Scenario, Variant: r.Variant, Product: r.Product, File: cmp.Or(r.Sample, r.Path), Module: r.Module,
 			Schedules: r.Schedules.Total(), Failed: r.Schedules.Red, Interrupted: r.Interrupted,
 			Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed()), Statistics: r.statistics(),
 		}

@@ -27,6 +27,8 @@ type Report struct {
 	Scenario string `json:"scenario"`
 	Path     string `json:"path"`
 	Variant  string `json:"variant"`
+	// Product is the name that headings have in place of the variant, if a pack knows the source tree.
+	Product string `json:"-"`
 	// Sample is the file of the sample object from which "vmreplay try" generated the scenario.
 	Sample string `json:"sample,omitempty"`
 	// Flags holds the extra command-line flags that are needed to run the scenario on a source

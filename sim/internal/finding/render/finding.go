@@ -194,6 +194,8 @@ func (f *Description) DoubtLines() []string {
 // A SearchSummary is the result of searching one scenario.
 type SearchSummary struct {
 	Scenario, Variant string
+	// Product is the name by which users know the code under test, or "".
+	Product string
 	// File is where a finding without a source location is reported.
 	File string
 	// Module is the folder of the code under test, or "" for a built-in controller.

@@ -244,7 +244,7 @@ func limit(lines []string, n, width int) []string {
 // Render renders the search and its findings for a terminal.
 func (s *SearchSummary) Render(l Layout) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, variant %s: %s, %d failed%s\n", s.Scenario, s.Variant, Plural(s.Schedules, "schedule"), s.Failed, s.early())
+	fmt.Fprintf(&b, "%s: %s, %d failed%s\n", report.RunTitle(s.Scenario, s.Product, s.Variant), Plural(s.Schedules, "schedule"), s.Failed, s.early())
 	if l.Verbose {
 		for _, line := range s.Statistics {
 			fmt.Fprintf(&b, "  %s\n", line)

@@ -118,12 +118,17 @@ func (r Result) title() string {
 	if r.IsTest {
 		return OneLine(r.Controller) + " " + OneLine(r.Scenario)
 	}
-	if r.Product == "" {
-		return OneLine(r.Scenario) + ", variant " + OneLine(r.Variant)
+	return RunTitle(r.Scenario, r.Product, r.Variant)
+}
+
+// RunTitle names a scenario and the code that runs it. product may be "".
+func RunTitle(scenario, product, variant string) string {
+	if product == "" {
+		return OneLine(scenario) + ", variant " + OneLine(variant)
 	}
-	title := OneLine(r.Scenario) + ", " + OneLine(r.Product)
-	if r.Variant != Unpatched {
-		title += " with the patch set " + OneLine(r.Variant)
+	title := OneLine(scenario) + ", " + OneLine(product)
+	if variant != Unpatched {
+		title += " with the patch set " + OneLine(variant)
 	}
 	return title
 }

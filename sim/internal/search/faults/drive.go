@@ -122,7 +122,7 @@ func (s *Setting) unsearchedReport() *finding.Report {
 // emptyReport returns the report of a search before its first schedule. Its lists are not nil, because JSON shows them.
 func (s *Setting) emptyReport(o *Options, pct finding.PCT) *finding.Report {
 	return &finding.Report{
-		Scenario: s.Scenario.Metadata.Name, Path: s.Scenario.Pos.File, Variant: s.Variant, Flags: s.flags(), Module: s.module(),
+		Scenario: s.Scenario.Metadata.Name, Path: s.Scenario.Pos.File, Variant: s.Variant, Product: s.Scenario.Product(), Flags: s.flags(), Module: s.module(),
 		Seed: s.Seed, Budget: o.Budget, Depth: o.Depth, Bound: s.Bound.String(), IsBoundStrict: !s.AwaitsRetries,
 		Shards: []int{o.Shard}, Of: o.Shards, PCT: pct,
 		NeverApplied: []string{}, Findings: []finding.Finding{}, NoVerdict: []finding.NoVerdict{},
