@@ -91,7 +91,7 @@ func (r *Report) View(f *Finding) *render.Description {
 	view := &render.Description{
 		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt, Remedy: f.Remedy,
 		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, m), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
-		Consequence: f.Graded(), Lasts: f.lasts(), Faults: len(f.Schedule),
+		Consequence: f.Graded(), Harm: a.Harm, Lasts: f.lasts(), Faults: len(f.Schedule),
 		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
 	}
 	view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere)

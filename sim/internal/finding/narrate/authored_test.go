@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
@@ -43,5 +45,24 @@ func TestOperatorHasTheNameOfItsProduct(t *testing.T) {
 	const want = "Toy|Goroutines keep running after Toy stops|Toy sees the new Pod a 1 s late"
 	if got := strings.Join(append([]string{a.Product, a.Title}, a.Faults...), "|"); got != want {
 		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestRankOfAWrittenCheckSaysHowItFails(t *testing.T) {
+	for _, test := range []struct {
+		demand check.Demand
+		level  consequence.Level
+		want   string
+	}{
+		{&check.Eventually{}, consequence.Drift, "stuck"},
+		{&check.Never{}, consequence.Drift, "broken invariant"},
+		{&check.Quiet{}, consequence.Drift, "drift"},
+		{&check.Eventually{}, consequence.Outage, "outage"},
+	} {
+		f := failure(&engine.Trace{})
+		f.Run.Scenario.Expect = []check.Check{{Name: f.Check.Name, Demand: test.demand}}
+		if got := render.RankOf(&render.Description{Consequence: test.level, Harm: f.Account().Harm}); got != test.want {
+			t.Errorf("%T with the rank %s: want %q, got %q", test.demand, test.level, test.want, got)
+		}
 	}
 }

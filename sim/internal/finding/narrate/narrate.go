@@ -47,6 +47,9 @@ func (f *FailingRun) Account() render.Account {
 		a.Effect = Paragraphs(f.Check.Message)
 	}
 	f.useAuthorsWords(&a)
+	if !f.Check.Vacuous {
+		a.Harm = harmOf(f.demand())
+	}
 	if len(a.Conduct) == 0 {
 		f.lostWakeUp(&a)
 	}
@@ -62,6 +65,17 @@ func (f *FailingRun) Account() render.Account {
 	}
 	a.Faults = Faults(f.Run.Scenario, f.Run.Trace, f.Faults)
 	return a
+}
+
+// harmOf returns the Account.Harm for the failure of a demand, which may be nil.
+func harmOf(demand check.Demand) string {
+	switch demand.(type) {
+	case *check.Eventually:
+		return "stuck"
+	case *check.Always, *check.Never:
+		return "broken invariant"
+	}
+	return ""
 }
 
 // useAuthorsWords applies the title and the effect that the scenario has for the check. The effect replaces an

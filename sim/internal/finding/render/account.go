@@ -6,6 +6,9 @@ type Account struct {
 	Title string `json:"title"`
 	// Product is the name by which users know the only program of the run, or "".
 	Product string `json:"product,omitempty"`
+	// Harm says how a check of the scenario's author fails, such as "stuck". People see it in place of the rank drift, which such
+	// a check has by default.
+	Harm string `json:"harm,omitempty"`
 	// Faults describes the injected faults.
 	Faults []string `json:"faults,omitempty"`
 	Effect []string `json:"effect,omitempty"`

@@ -24,6 +24,8 @@ type Description struct {
 	// Consequence is the rank that people see. Rank orders the findings of one consequence by how long they last.
 	Consequence consequence.Level
 	Rank        consequence.HealingRank
+	// Harm is that of the Account.
+	Harm string
 	// Class is set for the finding of a suite, such as "race of the test". People see it in place of Consequence. Of two
 	// such findings, the one that needs less BadLuck is likelier.
 	Class   string
@@ -149,7 +151,12 @@ func (f *Description) standing() string {
 }
 
 // RankOf returns the rank or the class of a finding, as people see it.
-func RankOf(f *Description) string { return cmp.Or(f.Class, f.Consequence.String()) }
+func RankOf(f *Description) string {
+	if f.Consequence == consequence.Drift {
+		return cmp.Or(f.Class, f.Harm, f.Consequence.String())
+	}
+	return cmp.Or(f.Class, f.Consequence.String())
+}
 
 // EffectLines returns the effect, followed by how long it lasts.
 func (f *Description) EffectLines() []string {

@@ -1,7 +1,7 @@
 # Found by
 #   vmreplay explore testdata/web.yaml --variant none --seed 1 --budget 30 --depth 1 --bound 1m0s
 #
-# Pod a is not updated, so is-served fails                                            drift   8ba81570
+# Pod a is not updated, so is-served fails                                            stuck   8ba81570
 #    Trigger  web-controller sees the new Pod a 500 ms late
 #    Effect   this does not hold in time: pod("default/a").?metadata.?labels.?page.orValue("") == "a"
 #             the state never recovers
