@@ -3,9 +3,11 @@ package narrate
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // Cause returns what the operator was seen to do wrong, what it does at the marked line, and the fix if that follows.
@@ -53,9 +55,25 @@ func branch(m cause.Mark) string {
 	case m.Condition == "":
 		return "the reconcile returns or branches off at the marked line"
 	case m.Entered:
-		return "the reconcile returns under `" + m.Condition + "`"
+		return "the reconcile returns " + within(m.Condition)
 	}
-	return "the reconcile skips the marked block, `" + m.Condition + "`"
+	return "the reconcile skips the marked block, " + blockOf(m.Condition)
+}
+
+// blockOf quotes the condition of a block. IDs contain the condition, so only the sentence can reword that of an else branch.
+func blockOf(condition string) string {
+	if of, isElse := strings.CutPrefix(condition, source.ElsePrefix); isElse {
+		return "the else branch of `" + of + "`"
+	}
+	return "`" + condition + "`"
+}
+
+// within says where a statement of a block stands.
+func within(condition string) string {
+	if strings.HasPrefix(condition, source.ElsePrefix) {
+		return "in " + blockOf(condition)
+	}
+	return "under " + blockOf(condition)
 }
 
 // mark says what the operator does at a marked line, or returns "" if there is none. explained reports that the

@@ -11,6 +11,9 @@ import (
 // maxCondition bounds the text of a condition that is compiled into the program.
 const maxCondition = 120
 
+// ElsePrefix precedes the condition of an if statement in the waypoint of its else block. IDs of findings depend on it.
+const ElsePrefix = "else of "
+
 // A Waypoint is an engine.Waypoint with the position at which a traced program reports it.
 type Waypoint struct {
 	engine.Waypoint
@@ -46,7 +49,7 @@ func (m pathMarker) Visit(node ast.Node) ast.Visitor {
 		condition := m.source(n.Pos(), n.Body.Lbrace)
 		m.mark(n.Body.Lbrace+1, engine.EntersBlock, n.Body.Lbrace, n.Body.Rbrace, condition)
 		if otherwise, ok := n.Else.(*ast.BlockStmt); ok {
-			m.mark(otherwise.Lbrace+1, engine.EntersBlock, otherwise.Lbrace, otherwise.Rbrace, "else of "+condition)
+			m.mark(otherwise.Lbrace+1, engine.EntersBlock, otherwise.Lbrace, otherwise.Rbrace, ElsePrefix+condition)
 		}
 	case *ast.CaseClause:
 		m.mark(n.Colon+1, engine.EntersBlock, n.Colon, n.End(), m.source(n.Pos(), n.Colon))
