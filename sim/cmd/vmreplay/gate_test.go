@@ -97,6 +97,7 @@ func TestValuesReachTheProgramOfAPack(t *testing.T) {
 	r.write("misspelled.yaml", "falg: --no-such-flag")
 	expect(t, strings.Fields("run already-scheduled --repeat 2 --values ours.yaml"), exitOK, "chart now gives cmd/controller: --zone=north", "the namespace ours")
 	expect(t, strings.Fields("run target-node-unknown --values ours.yaml"), exitFailed, "target-node-unknown, Kube-OVN: fail", "fixed by kubeovn/kube-ovn#6834")
+	expect(t, strings.Fields("run live-migration --budget 20 --jobs 1 --values ours.yaml"), exitFailed, "live-migration, Kube-OVN: 20 schedules", "Trigger  Kube-OVN sees ", " stuck   ")
 	r.write("own.yaml", `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: own}

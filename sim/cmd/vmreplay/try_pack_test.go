@@ -98,8 +98,13 @@ expect: [{name: created, eventually: 'port("vm.default").externalIDs.pod == "def
 }
 
 func TestInitSavesTheSearchedScenariosOfAPack(t *testing.T) {
-	t.Chdir(newSwitchesRepository(t).dir)
+	r := newSwitchesRepository(t)
+	t.Chdir(r.dir)
+	r.addSwitchesChart()
+	r.write("vmreplay.yaml", "apiVersion: vmreplay/v1alpha1\nkind: Project\nanswers: [{chartValues: {namespace: ours}}]\n")
 	expect(t, []string{"init", "--budget", "1"}, exitOK)
+	// The fixture elects no leader, so the failure names the Lease that the scenario expects.
+	expect(t, []string{"run", "leader-election"}, exitFailed, "no replica holds the lease ours/kube-ovn-controller")
 	if out := expect(t, []string{"run", "--repeat", "2"}, exitOK); !strings.Contains(out, "live-migration") || strings.Contains(out, "target-pod-not-created") {
 		t.Errorf("want the project's scenarios, got\n%s", out)
 	}
