@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,13 +35,14 @@ func commandsPage(root *cobra.Command) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Commands\n\n%s\n\n", cmdline.AboutPaths)
 	b.WriteString("This page has the purpose, examples and flags of each command. A flag that several commands take is described once, under [Shared flags](#shared-flags).\n")
-	b.WriteString("**`vmreplay help COMMAND` prints the whole description of a command**, and the default of `--jobs`, which can depend on the machine.\n")
-	b.WriteString("[Exit codes](verdict.md) explains when a command passes.\n\n")
-	b.WriteString("| Command | What it does |\n|---|---|\n")
+	b.WriteString("**`vmreplay help COMMAND` prints the whole description of a command, with all examples**, and the default of `--jobs`, which can depend on the machine.\n")
+	b.WriteString("`vmreplay help` says which command does a job, and [Exit codes](verdict.md) when a command passes.\n\n")
+	var links []string
 	for _, c := range commands {
 		name := strings.TrimPrefix(c.CommandPath(), "vmreplay ")
-		fmt.Fprintf(&b, "| [`%s`](#%s) | %s |\n", name, strings.ReplaceAll(c.CommandPath(), " ", "-"), tableCell(c.Short))
+		links = append(links, fmt.Sprintf("[`%s`](#%s)", name, strings.ReplaceAll(c.CommandPath(), " ", "-")))
 	}
+	b.WriteString(strings.Join(links, ", ") + "\n")
 	for _, c := range commands {
 		writeCommand(&b, c, users)
 	}
@@ -50,12 +52,10 @@ func commandsPage(root *cobra.Command) string {
 
 func writeCommand(b *strings.Builder, c *cobra.Command, users map[flagRow][]string) {
 	fmt.Fprintf(b, "\n## %s\n\n```text\n%s\n", c.CommandPath(), c.UseLine())
-	if c.Long != "" {
-		firstParagraph, _, _ := strings.Cut(strings.TrimSpace(c.Long), "\n\n")
-		fmt.Fprintf(b, "\n%s\n", firstParagraph)
-	}
+	firstParagraph, _, _ := strings.Cut(strings.TrimSpace(cmp.Or(c.Long, c.Short)), "\n\n")
+	fmt.Fprintf(b, "\n%s\n", firstParagraph)
 	if c.Example != "" {
-		fmt.Fprintf(b, "\nExamples:\n%s\n", c.Example)
+		fmt.Fprintf(b, "\nExamples:\n%s", firstExamples(c.Example))
 	}
 	b.WriteString("```\n")
 
@@ -73,6 +73,23 @@ func writeCommand(b *strings.Builder, c *cobra.Command, users map[flagRow][]stri
 	if len(shared) > 0 {
 		fmt.Fprintf(b, "\n[Shared flags](#shared-flags): %s.\n", codeList(shared))
 	}
+}
+
+// firstExamples returns the lines of a command's first two examples. The guides show the less common uses.
+func firstExamples(examples string) string {
+	const shown = 2
+	var b strings.Builder
+	count := 0
+	for line := range strings.Lines(examples + "\n") {
+		if !strings.HasSuffix(b.String(), "\\\n") {
+			count++
+		}
+		if count > shown {
+			break
+		}
+		b.WriteString(line)
+	}
+	return b.String()
 }
 
 // writeSharedFlags names the commands of a row only where a flag has several shared rows, as --format does.

@@ -102,9 +102,23 @@ func writeKeyword(b *strings.Builder, topic scenario.Topic, all []scenario.Topic
 	} else if names := fieldNames(topic); len(names) > 0 {
 		fmt.Fprintf(b, "Fields: %s.\n", codeList(names))
 	}
-	if topic.Example != "" {
+	if line := ownLine(topic); line != "" {
+		fmt.Fprintf(b, "Example: `%s`\n", line)
+	} else if topic.Example != "" {
 		fmt.Fprintf(b, "\n```yaml\n%s\n```\n", topic.Example)
 	}
+}
+
+// ownLine returns the line with the keyword, if the rest of its example is only the section and the entry's time or name.
+func ownLine(topic scenario.Topic) string {
+	const withFrame = 3
+	lines := strings.Split(topic.Example, "\n")
+	last := strings.TrimSpace(lines[len(lines)-1])
+	isShort := len(lines) == 1 || len(lines) == withFrame
+	if isShort && strings.HasPrefix(last, topic.Name+": ") {
+		return last
+	}
+	return ""
 }
 
 // purpose returns a short text whole, and the first sentence of a long one.
