@@ -57,6 +57,8 @@ type Result struct {
 	KnownBug string `json:"-"`
 	// IsTest reports that Scenario names a Go test or a spec, and Controller its package.
 	IsTest bool `json:"-"`
+	// IsOfSearchedSuite reports that Scenario names a package of tests. Variant holds the filters of its search, which a title omits.
+	IsOfSearchedSuite bool `json:"-"`
 	// Featured reports that the scenario has the label "featured", so the HTML page opens on its bug.
 	Featured bool `json:"-"`
 
@@ -117,6 +119,9 @@ type Answer struct {
 func (r Result) title() string {
 	if r.IsTest {
 		return OneLine(r.Controller) + " " + OneLine(r.Scenario)
+	}
+	if r.IsOfSearchedSuite {
+		return OneLine(r.Scenario)
 	}
 	return RunTitle(r.Scenario, r.Product, r.Variant)
 }

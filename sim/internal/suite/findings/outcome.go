@@ -175,11 +175,13 @@ func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 	gate := explore.Session{FailOn: out.Judging.FailOn}
 	for _, r := range out.Reports {
 		whole := report.Result{Scenario: r.Scenario, Path: r.Path, Controller: "suite", Variant: r.Variant, Verdict: report.Pass, Expected: report.Pass}
+		whole.IsOfSearchedSuite = true
 		for i := range r.Findings {
 			f := &r.Findings[i]
 			runs := out.runsOf(ctx, f)
 			run := runs[0]
 			run.Scenario, run.Path, run.Controller, run.Variant, run.Schedule = whole.Scenario, whole.Path, whole.Controller, whole.Variant, f.Narrative
+			run.IsOfSearchedSuite = true
 			gate.Describe(&run.Result, r, f)
 			view := r.View(f)
 			run.Detail = strings.Join(slices.Concat([]string{view.Check}, f.Account.Effect, f.Account.Conduct), "\n")

@@ -321,7 +321,7 @@ func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
 
 	red := c.pullRequest()
 	red.runStep("Envtest suites", runner).expect(exitOK)
-	red.runStep(gate, runner).expect(exitFailed, `^::error file=op/store/store(_test)?\.go,line=\d\d,`)
+	red.runStep(gate, runner).expect(exitFailed, `^::error file=op/store/store(_test)?\.go,line=\d\d,col=\d+,title=\./store%2C \w{8}%3A`)
 	if summary := contentOf(t, filepath.Join(runner, "summary.md")); !strings.Contains(summary, "1 new, 0 known") {
 		t.Errorf("expected one new finding in the summary, found\n%s", summary)
 	}
