@@ -11,11 +11,15 @@ import (
 )
 
 // A Module is the Go module of a suite.
-type Module struct{ Path, Dir string }
+type Module struct {
+	Path, Dir string
+	// CompiledIn, if set, is the folder in which the compiler has seen the files of Dir, through an overlay.
+	CompiledIn string `json:",omitempty"`
+}
 
 // Relative returns the name of a source file relative to the module, also under -trimpath. Any other file keeps its name.
 func (m Module) Relative(file string) string {
-	for _, root := range []string{m.Dir, m.Path} {
+	for _, root := range []string{m.Dir, m.CompiledIn, m.Path} {
 		if rest, ok := strings.CutPrefix(file, root+"/"); ok && root != "" {
 			return rest
 		}

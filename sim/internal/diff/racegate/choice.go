@@ -29,6 +29,8 @@ type choice struct {
 	reason string
 	lines  []races.ChangedLines
 	edits  specs.TestEdits
+	// undone is the result of filesToUndo.
+	undone []string
 }
 
 // choose decides which tests of a suite reach the change.
@@ -53,6 +55,7 @@ func (g *gate) choose(ctx context.Context, s *suite.BuiltSuite) (choice, error) 
 	c := choice{edits: specs.CompareTests(testFilesIn(g.change.folderOnBase(dir)), testFilesIn(dir))}
 	c.lines = g.change.linesIn(module, files, dir, c.edits)
 	linked := g.change.ownFolders(listed.Linked)
+	c.undone = g.change.filesToUndo(dir, files, linked)
 	var functions []*coverage.ChangedFunction
 	for _, f := range code.Functions {
 		if slices.Contains(linked, filepath.Dir(filepath.Join(module, f.File))) {

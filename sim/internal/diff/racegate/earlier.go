@@ -96,9 +96,20 @@ func (j *suiteJudge) build(ctx context.Context, e *earlierSuite, files *revision
 	o := j.options.Options
 	o.Streams = streams
 	o.Env = revision.WithoutRepository(o.Env)
-	built, release, err := launch.BuildVariant(ctx, j.head, launch.SuiteVariant{Dir: dir}, o)
+	variant := launch.SuiteVariant{Dir: dir}
+	overlay := overlayOf(files, j.undone)
+	isInPlace := len(overlay) > 0 && dir == files.Path(j.head.Dir)
+	if isInPlace {
+		variant = launch.SuiteVariant{Dir: userfile.RealPath(j.head.Dir), Files: overlay}
+	}
+	built, release, err := launch.BuildVariant(ctx, j.head, variant, o)
 	if err != nil {
 		return errors.New(files.Relative(err.Error()))
+	}
+	if isInPlace {
+		built.Dir = dir
+		built.Module.CompiledIn = built.Module.Dir
+		built.Module.Dir = files.Path(built.Module.Dir)
 	}
 	built.Args = relocated(built.Args, files)
 	built.Env = append(relocated(revision.WithoutRepository(built.Env), files), "PWD="+dir)

@@ -24,6 +24,8 @@ type suiteJudge struct {
 	head   *suite.BuiltSuite
 	edits  specs.TestEdits
 	report *races.SuiteReport
+	// undone is the result of filesToUndo.
+	undone []string
 	// base is the base as it is, and oldCode the base with the tests of the working tree. Each is nil until a race needs it.
 	base, oldCode *earlierSuite
 	// isAccepted reports whether a race is known without the base.

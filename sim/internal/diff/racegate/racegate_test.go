@@ -3,6 +3,7 @@ package racegate
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
@@ -185,6 +186,34 @@ func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
 		race := j.report.Races[0]
 		if got := j.origins["id"].Kind; got != c.want || race.Test.Name != c.shown || !slices.Equal(race.Also, []string{c.also}) {
 			t.Errorf("%+v: found the origin %v for %s and %q", c, got, race.Test.Name, race.Also)
+		}
+	}
+}
+
+func TestWhenTheBaseSharesTheCompiledPackages(t *testing.T) {
+	root := userfile.RealPath(testfiles.New(t, map[string]string{
+		"op/plain/a_test.go":   "package plain\n",
+		"op/locates/a_test.go": "package locates\nvar _, file, _, _ = runtime.Caller(0)\n",
+	}))
+	in := func(names string) (paths []string) {
+		for name := range strings.FieldsSeq(names) {
+			paths = append(paths, filepath.Join(root, name))
+		}
+		return paths
+	}
+	for name, c := range map[string]struct{ suite, reaching, others, want string }{
+		"code":                 {"op/locates", "op/api/a.go", "op/removed/b.go README.md", "op/api/a.go op/removed/b.go"},
+		"data":                 {"op/plain", "op/api/crd.yaml", "", "op/api/crd.yaml"},
+		"data beside a source": {"op/locates", "op/api/crd.yaml", "", ""},
+		"another module":       {"op/plain", "op/api/a.go", "tools/go.mod", "op/api/a.go"},
+		"a version":            {"op/plain", "op/api/a.go op/go.mod", "", ""},
+		"a removed library":    {"op/plain", "op/api/a.go", "op/vendor/modules.txt", ""},
+		"an edited library":    {"op/plain", "op/vendor/lib/a.go", "", ""},
+	} {
+		changed := &change{files: in(c.reaching + " " + c.others)}
+		got := changed.filesToUndo(in(c.suite)[0], in(c.reaching), in(c.suite+" op/api op/vendor/lib"))
+		if !slices.Equal(got, in(c.want)) {
+			t.Errorf("%s: expected %q, found %q", name, c.want, got)
 		}
 	}
 }

@@ -219,6 +219,16 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c.edit("store/store_test.go", `"usual"`, `"second"`)
 		c.gate(exitOK, `^done 0 new findings, 1 known`)
 	})
+	t.Run("the base has its own data files, and no added file", func(t *testing.T) {
+		c := storeRepository(t)
+		c.edit("store/store_test.go", `import "testing"`, `import ("os"; "testing")`)
+		c.edit("store/store_test.go", `s.Now("web")`, `if mode, _ := os.ReadFile("mode.txt"); string(mode) == "late" { s.Later("web") } else { s.Now("web") }`)
+		write(t, c.module(), map[string]string{"store/mode.txt": "now"})
+		c.commit()
+		write(t, c.module(), map[string]string{"store/mode.txt": "late", "store/added.go": "package store\n\nvar _ = (*Store).Added\n"})
+		c.edit("store/store.go", "func (s *Store) Now", "func (s *Store) Added() {}\n\nfunc (s *Store) Now")
+		c.gate(exitFailed, `^1\. "TestNow" fails`, `it is new: on main`)
+	})
 	t.Run("a broken test", func(t *testing.T) {
 		c := storeRepository(t)
 		c.edit("store/store_test.go", "s.Count() != 1", "s.Count() != 2")
