@@ -85,7 +85,7 @@ func (c *change) filesReaching(s launch.ListedSuite, words []string) []string {
 // reaches decides about one file, for the suite in dir.
 func (c *change) reaches(file, dir string, linked []string, named source.PathElements) bool {
 	folder := filepath.Dir(file)
-	isGo := filepath.Ext(file) == ".go"
+	isGo := isGoFile(file)
 	switch {
 	case source.IsTest(file):
 		return folder == dir

@@ -55,7 +55,7 @@ func (g *gate) choose(ctx context.Context, s *suite.BuiltSuite) (choice, error) 
 	c := choice{edits: specs.CompareTests(testFilesIn(g.change.folderOnBase(dir)), testFilesIn(dir))}
 	c.lines = g.change.linesIn(module, files, dir, c.edits)
 	linked := g.change.ownFolders(listed.Linked)
-	c.undone = g.change.filesToUndo(dir, files, linked)
+	c.undone = inPlaceBuild{change: g.change, dir: dir, module: module, reaching: files, linked: listed.Linked}.filesToUndo()
 	var functions []*coverage.ChangedFunction
 	for _, f := range code.Functions {
 		if slices.Contains(linked, filepath.Dir(filepath.Join(module, f.File))) {

@@ -11,7 +11,7 @@
 //
 // # Whether a finding is new
 //
-// The base is built only for a finding. It gets the finding's schedule, then similar schedules, and then a short search of the
+// The base is built only for a finding, if possible through an overlay on the working tree. It gets the finding's schedule, then similar schedules, and then a short search of the
 // finding's test. A failure there counts only if it is the same race, because one test may have an old and a new one.
 //
 // If the base's own tests lack the race, the base's code runs with the tests of the working tree. A race that shows there is old,

@@ -97,8 +97,8 @@ func (j *suiteJudge) build(ctx context.Context, e *earlierSuite, files *revision
 	o.Streams = streams
 	o.Env = revision.WithoutRepository(o.Env)
 	variant := launch.SuiteVariant{Dir: dir}
-	overlay := overlayOf(files, j.undone)
-	isInPlace := len(overlay) > 0 && dir == files.Path(j.head.Dir)
+	overlay := j.change.overlayOf(files, j.undone)
+	isInPlace := len(overlay) > 0 && dir == files.Path(j.head.Dir) && launch.CanReplaceFiles(ctx, j.head, o)
 	if isInPlace {
 		variant = launch.SuiteVariant{Dir: userfile.RealPath(j.head.Dir), Files: overlay}
 	}

@@ -68,7 +68,7 @@ func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin,
 	}
 	err := j.judgeBroken(ctx)
 	if err == nil {
-		err = repeatJudge{j}.judgeRepeats(ctx)
+		err = newRepeatJudge(j).judgeRepeats(ctx)
 	}
 	if ctx.Err() != nil && err != nil {
 		j.report.NoVerdict = cmp.Or(j.report.NoVerdict, interrupted.Evidence)
@@ -127,7 +127,7 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 
 // exposed returns the origin of an old race that fails the change's test only after an injected error.
 func exposed(evidence string) findings.RaceOrigin {
-	return findings.RaceOrigin{Kind: findings.Exposed, Evidence: evidence + "; it needs an injected error, so it adds no flake"}
+	return findings.RaceOrigin{Kind: findings.Exposed, Evidence: evidence + "; the search has seen it only after an injected error, which is no flake"}
 }
 
 // plainTest returns a test or spec from a suite's run without faults, or nil if that run lacks it.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/aymanbagabas/go-udiff"
+	"github.com/pmezard/go-difflib/difflib"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -39,20 +39,11 @@ func (m lineMap) isSame(inBase, inHead wire.StackLine) bool {
 
 // keptLines maps the number of each line that a diff leaves alone to its new number.
 func keptLines(before, after []string) map[int]int {
-	text := strings.Join(before, "\n") + "\n"
-	edits := udiff.Lines(text, strings.Join(after, "\n")+"\n")
 	kept := map[int]int{}
-	offset := 0
-	shift := 0
-	for i, line := range before {
-		for len(edits) > 0 && edits[0].End <= offset {
-			shift += strings.Count(edits[0].New, "\n") - strings.Count(text[edits[0].Start:edits[0].End], "\n")
-			edits = edits[1:]
+	for _, block := range difflib.NewMatcherWithJunk(before, after, false, nil).GetMatchingBlocks() {
+		for i := 1; i <= block.Size; i++ {
+			kept[block.A+i] = block.B + i
 		}
-		if len(edits) == 0 || offset < edits[0].Start {
-			kept[i+1] = i + 1 + shift
-		}
-		offset += len(line) + 1
 	}
 	return kept
 }

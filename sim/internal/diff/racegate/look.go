@@ -78,7 +78,7 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 	if err != nil || same != nil || slices.ContainsFunc(report.Races, isSame) { // the test may have joined a race later
 		return sighting{presence: present}, err
 	}
-	isHidden, err := repeatJudge{j}.findAmongRepeats(ctx, pair, report)
+	isHidden, err := newRepeatJudge(j).findAmongRepeats(ctx, pair, report)
 	if err != nil || isHidden {
 		return sighting{presence: present}, err
 	}

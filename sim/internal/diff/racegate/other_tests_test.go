@@ -22,6 +22,7 @@ func TestEqualLinesAreFollowedThroughAChange(t *testing.T) {
 		"lines on both sides": {"a end b end", "x a end y z b end w", map[int]int{1: 2, 2: 3, 3: 6, 4: 7}},
 		"an edited line":      {"a end b end", "a end c end", map[int]int{1: 1, 2: 2, 4: 4}},
 		"removed lines":       {"a b c end", "c end", map[int]int{3: 1, 4: 2}},
+		"many added lines":    {"a", strings.Repeat("x ", 200) + "a" + strings.Repeat(" y", 200), map[int]int{1: 201}},
 		"a removed file":      {"a end", "", map[int]int{}},
 	} {
 		if got := keptLines(strings.Fields(c.before), strings.Fields(c.after)); !maps.Equal(got, c.want) {

@@ -1,6 +1,7 @@
 package racegate
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -192,6 +193,7 @@ func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
 
 func TestWhenTheBaseSharesTheCompiledPackages(t *testing.T) {
 	root := userfile.RealPath(testfiles.New(t, map[string]string{
+		"base/op/api/was.go":   "package api\nvar _, file, _, _ = runtime.Caller(0)\n",
 		"op/plain/a_test.go":   "package plain\n",
 		"op/locates/a_test.go": "package locates\nvar _, file, _, _ = runtime.Caller(0)\n",
 	}))
@@ -201,18 +203,25 @@ func TestWhenTheBaseSharesTheCompiledPackages(t *testing.T) {
 		}
 		return paths
 	}
+	if err := os.Symlink("plain", in("op/link")[0]); err != nil {
+		t.Fatal(err)
+	}
 	for name, c := range map[string]struct{ suite, reaching, others, want string }{
-		"code":                 {"op/locates", "op/api/a.go", "op/removed/b.go README.md", "op/api/a.go op/removed/b.go"},
-		"data":                 {"op/plain", "op/api/crd.yaml", "", "op/api/crd.yaml"},
-		"data beside a source": {"op/locates", "op/api/crd.yaml", "", ""},
-		"another module":       {"op/plain", "op/api/a.go", "tools/go.mod", "op/api/a.go"},
-		"a version":            {"op/plain", "op/api/a.go op/go.mod", "", ""},
-		"a removed library":    {"op/plain", "op/api/a.go", "op/vendor/modules.txt", ""},
-		"an edited library":    {"op/plain", "op/vendor/lib/a.go", "", ""},
+		"code":                    {"op/locates", "op/api/a.go", "op/removed/b.yaml", "op/api/a.go op/removed/b.yaml"},
+		"data":                    {"op/plain", "op/api/crd.yaml", "", "op/api/crd.yaml"},
+		"another module":          {"op/plain", "op/api/a.go", "tools/go.mod", "op/api/a.go"},
+		"data beside a source":    {"op/locates", "op/api/crd.yaml", "", ""},
+		"data beside an old one":  {"op/plain", "op/api/crd.yaml op/api/was.go", "", ""},
+		"a program in testdata":   {"op/locates", "op/locates/testdata/a.go", "", ""},
+		"a version":               {"op/plain", "op/api/a.go op/go.mod", "", ""},
+		"a removed library":       {"op/plain", "op/api/a.go", "op/vendor/modules.txt", ""},
+		"an edited library":       {"op/plain", "op/vendor/lib/a.go", "", ""},
+		"code outside the module": {"op/plain", "shared/a.go", "", ""},
+		"a link to a folder":      {"op/link", "op/api/a.go", "", ""},
 	} {
-		changed := &change{files: in(c.reaching + " " + c.others)}
-		got := changed.filesToUndo(in(c.suite)[0], in(c.reaching), in(c.suite+" op/api op/vendor/lib"))
-		if !slices.Equal(got, in(c.want)) {
+		changed := &change{repository: &revision.Repository{Root: root}, base: &revision.Copy{Dir: in("base")[0]}, files: in(c.reaching + " " + c.others)}
+		b := inPlaceBuild{change: changed, dir: in(c.suite)[0], module: in("op")[0], reaching: in(c.reaching), linked: in(c.suite + " op/api op/vendor/lib")}
+		if got := b.filesToUndo(); !slices.Equal(got, in(c.want)) {
 			t.Errorf("%s: expected %q, found %q", name, c.want, got)
 		}
 	}

@@ -19,14 +19,22 @@ import (
 // This file finds the new races that hide behind old ones. The search takes most failures of an assertion for repeats of the first
 // race there. An analysis of each would cost dozens of runs, whereas one run shows that the base has a failure too.
 
-// maxAnalyses is how many failures of one assertion in one test are analysed after a search.
+// maxAnalyses is how many failures of one assertion in one test one step of the comparison analyses.
 const maxAnalyses = 3
 
 // A repeatJudge examines the failures that a search has not analysed.
-type repeatJudge struct{ suite *suiteJudge }
+type repeatJudge struct {
+	suite *suiteJudge
+	// passesOnBase holds the results of basePassesWithoutFaults for each list of tests.
+	passesOnBase map[string]bool
+}
 
-// judgeRepeats gives the base the failures that the search has taken for repeats, until one of them fails the change. The possible
-// flakes of new and edited tests go first, and the change has no verdict without them.
+func newRepeatJudge(j *suiteJudge) repeatJudge {
+	return repeatJudge{suite: j, passesOnBase: map[string]bool{}}
+}
+
+// judgeRepeats gives the base the failures that the search has taken for repeats, until one of them fails the change. The result
+// of splitOffFlakes goes first, and the change has no verdict until the base has had all of it.
 func (j repeatJudge) judgeRepeats(ctx context.Context) error {
 	repeats := repeatsIn(j.suite.report)
 	if len(repeats) == 0 || j.failsChange() || j.suite.baseSuite(ctx).unusable != nil {
@@ -104,7 +112,7 @@ func (j repeatJudge) scheduleThatBasePasses(ctx context.Context, f races.RoundFa
 }
 
 // shortestSchedule returns a failure's schedule, without the other tests unless the failure needs them, and reports whether the
-// base shares that failure. The usual repeat costs one run.
+// base shares that failure. The usual repeat costs one run, and the first one of a test two.
 func (j repeatJudge) shortestSchedule(ctx context.Context, f races.RoundFailure) (_ races.Schedule, isShared bool, err error) {
 	alone := f.Alone()
 	if isShared, err = j.failsBase(ctx, f, alone); err != nil || isShared {
@@ -148,7 +156,28 @@ func (j repeatJudge) failsBase(ctx context.Context, f races.RoundFailure, s race
 	test := r.Test(renamed.Test.Name)
 	pair := racePair{race: race, head: j.suite.head, base: j.suite.base.suite}
 	stallsOtherCode := races.StallOtherCode(f.Stalled, runquery.StalledActivities(pair.base.Module, test.Stalls))
-	return pair.failsAlike(test.Failure) && !stallsOtherCode, nil
+	if !pair.failsAtSameAssertion(test.Failure) || stallsOtherCode {
+		return false, nil
+	}
+	return j.basePassesWithoutFaults(ctx, renamed)
+}
+
+// basePassesWithoutFaults tells a race from a test that is broken on the base, or that needs a test which the schedule lacks.
+func (j repeatJudge) basePassesWithoutFaults(ctx context.Context, race *races.Race) (bool, error) {
+	if race.Failure.DataRace != nil { // the base may have a data race without any fault
+		return true, nil
+	}
+	calm := *race
+	calm.Schedule = races.Schedule{Seed: j.suite.base.suite.Seed, Entries: race.Schedule.Entries}.WithoutFaults()
+	key := fmt.Sprint(calm.Schedule.Entries)
+	if _, isKnown := j.passesOnBase[key]; !isKnown {
+		r, err := j.suite.runRace(ctx, j.suite.base.suite, &calm)
+		if err != nil {
+			return false, err
+		}
+		j.passesOnBase[key] = !runquery.FailsIn(r, calm.Test.Name)
+	}
+	return j.passesOnBase[key], nil
 }
 
 // judgeRepeat analyses a failure that the base lacks under the same schedule, and asks the base about its race.
@@ -161,8 +190,13 @@ func (j repeatJudge) judgeRepeat(ctx context.Context, seen *races.Race) error {
 		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, fmt.Sprintf(text, seen.Test.Name, races.SiteOf(seen.Test, &seen.Failure)))
 		return ctx.Err()
 	}
-	if err != nil || len(found.Races) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(found.Races) == 0 {
+		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, found.NoVerdict)
+		j.suite.report.Unrepeatable = append(j.suite.report.Unrepeatable, found.Unrepeatable...)
+		return nil
 	}
 	race := found.Races[0]
 	if j.suite.isAccepted(race) || j.hasAnswerFor(race) {

@@ -20,7 +20,7 @@ func repeatsIn(report *races.SuiteReport) (repeats []races.RoundFailure) {
 	isTaken := map[string]bool{}
 	for _, f := range report.Failures {
 		site := races.SiteOf(f.Test, f.Failure)
-		key := fmt.Sprint(f.Test.Name, site, f.Stalled, operationsOf(f.Schedule.Last().Faults), f.Schedule.HasErrors())
+		key := fmt.Sprint(f.Test.Name, site, f.Stalled, operationsOf(f.Schedule.Last().Faults), f.Alone().HasErrors())
 		if !isUnexplained[site] && !isTaken[key] {
 			isTaken[key] = true
 			repeats = append(repeats, f)

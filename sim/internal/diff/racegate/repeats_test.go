@@ -51,7 +51,7 @@ func TestTheFaultsOfAnOldRaceHideNoNewOne(t *testing.T) {
 		"both races in a round": {[]string{old, added}, []string{added}},
 	} {
 		f := races.RoundFailure{Test: wire.Test{Name: "test"}, Failure: &wire.FailedAssertion{}, Schedule: delaying(c.round...)}
-		s, err := repeatJudge{j}.scheduleThatBasePasses(t.Context(), f)
+		s, err := newRepeatJudge(j).scheduleThatBasePasses(t.Context(), f)
 		var got []string
 		if s != nil {
 			got = operationsOf(s.Faults())
@@ -104,7 +104,7 @@ func TestWhichTestsCountAsChanged(t *testing.T) {
 }
 
 // An edit of a shared helper makes every test an edited one, and one old race may fail all of them.
-func TestAnEditedTestOfAnOldRaceCostsOneRunAndMustBeCompared(t *testing.T) {
+func TestAnEditedTestOfAnOldRaceCostsTwoRunsAndMustBeCompared(t *testing.T) {
 	const old, tests = "a: create Secret #1", 30
 	for name, c := range map[string]struct {
 		runTakes   time.Duration
@@ -130,18 +130,33 @@ func TestAnEditedTestOfAnOldRaceCostsOneRunAndMustBeCompared(t *testing.T) {
 			j.options.Runner = func(_ context.Context, run suite.Invocation) (*suite.SuiteResult, error) {
 				runs++
 				time.Sleep(c.runTakes)
-				return &suite.SuiteResult{Tests: []*suite.TestRun{{Test: wire.Test{Name: run.Plan.Until}, Failure: &wire.FailedAssertion{}}}}, nil
+				test := &suite.TestRun{Test: wire.Test{Name: run.Plan.Until}}
+				if len(run.Plan.Faults[test.Name]) > 0 {
+					test.Failure = &wire.FailedAssertion{}
+				}
+				return &suite.SuiteResult{Tests: []*suite.TestRun{test}}, nil
 			}
 			began := time.Now()
-			if err := (repeatJudge{j}).judgeRepeats(t.Context()); err != nil {
+			if err := newRepeatJudge(j).judgeRepeats(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if hasVerdict := j.report.NoVerdict == ""; hasVerdict != c.hasVerdict {
 				t.Errorf("%s: expected %v for a verdict, found %q", name, c.hasVerdict, j.report.NoVerdict)
 			}
-			if took := time.Since(began); runs > tests || took > j.limits.For+c.runTakes {
-				t.Errorf("%s: expected at most %d runs within the limit, found %d in %v", name, tests, runs, took)
+			if took := time.Since(began); runs > 2*tests || took > j.limits.For+2*c.runTakes {
+				t.Errorf("%s: expected at most %d runs within the limit, found %d in %v", name, 2*tests, runs, took)
 			}
 		})
+	}
+}
+
+func TestABaseThatFailsWithoutFaultsSharesNoFailure(t *testing.T) {
+	j := &suiteJudge{gate: &gate{}, head: &suite.BuiltSuite{}, base: &earlierSuite{suite: &suite.BuiltSuite{}}}
+	j.options.Runner = func(context.Context, suite.Invocation) (*suite.SuiteResult, error) {
+		return &suite.SuiteResult{Tests: []*suite.TestRun{{Test: wire.Test{Name: "test"}, Failure: &wire.FailedAssertion{}}}}, nil
+	}
+	f := races.RoundFailure{Test: wire.Test{Name: "test"}, Failure: &wire.FailedAssertion{}, Schedule: delaying("a: create Pod #1")}
+	if isShared, err := newRepeatJudge(j).failsBase(t.Context(), f, f.Schedule); isShared || err != nil {
+		t.Errorf("expected no shared failure, found %v and %v", isShared, err)
 	}
 }

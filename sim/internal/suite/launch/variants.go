@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/child"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -34,6 +35,12 @@ func BuildVariant(ctx context.Context, s *suite.BuiltSuite, v SuiteVariant, o Op
 	variant.Dir = all[0].Dir
 	variant.Module = all[0].Module
 	return &variant, release, nil
+}
+
+// CanReplaceFiles reports whether BuildVariant heeds SuiteVariant.Files. Go's cover tool reads the files on disk instead.
+func CanReplaceFiles(ctx context.Context, s *suite.BuiltSuite, o Options) bool {
+	g := goargs.Parse(o.forPackage(s.Dir, s.BuildFlags).Args).WithDefaults(child.GoEnv(ctx, "GOFLAGS"))
+	return !g.MeasuresCoverage() && !g.HasAny("covermode")
 }
 
 // forPackage returns the options that build only the package in a folder, with the user's flags for the compiler and some more.

@@ -184,6 +184,11 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 			t.Errorf("expected only the user's edit, found\n%s", status)
 		}
 	})
+	t.Run("a new race with coverage", func(t *testing.T) { // the cover tool ignores an overlay
+		c := storeRepository(t)
+		c.edit("store/store.go", soundNow, racyNow)
+		vmreplayTest(t, c.module(), "--budget=12", "--base=main", "-coverpkg=./...", "./...").expect(exitFailed, `it\s+is\s+new`)
+	})
 	t.Run("a new test with an old race", func(t *testing.T) {
 		c := storeRepository(t)
 		const again = "func TestAgain(t *testing.T) {\n\tvar s Store\n\ts.Later(\"db\")\n\tif s.Count() < 1 {\n\t\tt.Error(\"empty\")\n\t}\n}\n\n"
