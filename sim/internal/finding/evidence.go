@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -178,6 +179,7 @@ func (f *Finding) describeSearched(e *Evidence) {
 	failure := narrate.FailingRun{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
 	if e.Diagnosis != nil {
 		failure.Detailed = e.Diagnosis.Run
+		failure.Faults = slices.Concat(e.Diagnosis.OwnFaults, s.Schedule)
 	}
 	failure.Write, failure.Omitted = differs.Request, differs.Omitted
 	f.Account, f.replacedTitle = failure.Account(), failure.ReplacedTitle()

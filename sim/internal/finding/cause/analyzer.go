@@ -24,6 +24,7 @@ type reference struct {
 	passes bool     // the code under test violates no check in the reference run
 	failed []string // the names of all failed checks
 	steps  []engine.Step
+	notes  []engine.Note
 	index  map[engine.Point]int
 	keys   map[[3]string]keyHistory // the history of each work queue key, indexed by process, queue and key
 	writes []write                  // the writes of the processes under test; computed on demand, together with end
@@ -44,7 +45,7 @@ func New(r *run.Result, faults fault.Schedule) *Analyzer {
 		a.underTest[c.Name] = true
 	}
 	a.reference = reference{
-		faults: faults, passes: len(a.Violations(r)) == 0, failed: r.Failed(), steps: r.Trace.Steps,
+		faults: faults, passes: len(a.Violations(r)) == 0, failed: r.Failed(), steps: r.Trace.Steps, notes: r.Trace.Notes,
 		index: map[engine.Point]int{}, keys: map[[3]string]keyHistory{},
 	}
 	for i := range r.Trace.Steps {

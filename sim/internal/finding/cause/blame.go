@@ -205,10 +205,8 @@ func (b blame) checkedObjects() func(engine.Ref) bool {
 	if v := violationOf(b.run.Violations, b.failed.Name); v != nil && len(v.Differences) > 0 {
 		return func(ref engine.Ref) bool { return ref == v.Differences[0].Object }
 	}
-	if demand := demandOf(b.scenario, b.failed.Name); demand != nil && demand.Traits().Condition.Source != "" {
-		if condition, err := b.scenario.Simulator().Catalog().Env.Compile(demand.Traits().Condition.Source); err == nil {
-			return func(ref engine.Ref) bool { return condition.Reads(ref.Kind, ref.Key()) }
-		}
+	if isRead := ObjectsOf(b.scenario, b.failed.Name); isRead != nil {
+		return isRead
 	}
 	return func(engine.Ref) bool { return false }
 }

@@ -15,7 +15,9 @@ func TestBlameAmongForks(t *testing.T) {
 	omits := func(process, kind string) fork {
 		return fork{fieldWrite: fieldWrite{process: process, object: engine.Ref{Kind: kind, Name: "a"}}}
 	}
-	makes := func(process, kind string) fork { return fork{omits(process, kind).fieldWrite, true} }
+	makes := func(process, kind string) fork {
+		return fork{fieldWrite: omits(process, kind).fieldWrite, isMade: true}
+	}
 	for _, c := range []struct {
 		name, checked, faulted string
 		forks                  []fork

@@ -71,7 +71,7 @@ func (a *Analyzer) Cause(r *run.Result) Cause {
 
 // causeOf is Cause for a check that fails only with faults.
 func (a *Analyzer) causeOf(r *run.Result, failed *check.Result) Cause {
-	d, differs := a.Compare(r)
+	d, differs := a.compareWrites(r, allWrites)
 	var c Cause
 	switch broke := stepOf(r.Trace.Steps, failed.After); {
 	case !a.underTest[failed.After.Process]:

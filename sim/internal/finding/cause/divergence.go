@@ -29,13 +29,16 @@ type Divergence struct {
 	failedForGood bool
 }
 
-// Compare returns the first write in which a failing run differs from the reference run. ok is false if the
-// reference run fails too, or if both make the same writes and differ only in timing.
+// Compare returns the first write in which a failing run differs from the reference run, and that has to do with the failed
+// check. ok is false if the reference run fails too, or if both make the same writes and differ only in timing.
 func (a *Analyzer) Compare(failing *run.Result) (d Divergence, ok bool) {
-	return a.compareWrites(failing, func(ours, _ []write) []write { return ours })
+	d, ok = a.compareWrites(failing, allWrites)
+	return a.focused(failing, a.FirstFailed(failing), d, ok)
 }
 
-// compareWrites is like Compare. suspects selects the writes of one run that the other may lack.
+func allWrites(ours, _ []write) []write { return ours }
+
+// compareWrites is like Compare for the writes of all objects. IDs come from its result. suspects selects the writes of one run that the other may lack.
 func (a *Analyzer) compareWrites(failing *run.Result, suspects func(ours, theirs []write) []write) (d Divergence, ok bool) {
 	if !a.reference.passes || a.outlivesLease(failing) {
 		return d, false
@@ -63,17 +66,26 @@ func (a *Analyzer) compareWrites(failing *run.Result, suspects func(ours, theirs
 	case made == nil && omitted == nil:
 		return d, false
 	case omitted == nil || made != nil && steps[made.step].At < passing[omitted.step].At:
-		d = divergenceAt(made, steps)
-		d.Step, d.unknown = made.step, staleObjects(steps[:made.step], d.Process)
-	default:
-		d = a.omission(omitted, steps)
+		return a.divergence(made, true, steps), true
 	}
-	d.narrow(passing)
+	return a.divergence(omitted, false, steps), true
+}
+
+// divergence describes a write that only the failing run with the given steps makes, or else only the reference run.
+func (a *Analyzer) divergence(w *write, isMade bool, steps []engine.Step) (d Divergence) {
+	if isMade {
+		d = divergenceAt(w, steps)
+		d.Step = w.step
+		d.unknown = staleObjects(steps[:w.step], d.Process)
+	} else {
+		d = a.omission(w, steps)
+	}
+	d.narrow(a.reference.steps)
 	d.Unknown = kindsOf(d.unknown)
 	if len(d.Unknown) == 0 {
 		d.Failed, d.failedForGood = a.firstFailure(steps, d.Process)
 	}
-	return d, true
+	return d
 }
 
 // divergenceAt names a write that only the run with the given steps makes.

@@ -64,5 +64,6 @@
 //     argument is declared as one, so a write through an unstructured object or an interface may be missed. Files that a
 //     patch changes are not read.
 //   - Failures in generated files and in other modules are identified only by their call stacks.
-//   - The path through the code does not say which object a reconcile is for.
+//   - The path through the code does not say which object a reconcile is for. Only the mark of a check with an expression keeps to
+//     the reconciles of one key, and only with a traced queue. Keys that are reconciled without a request between them share a path.
 package cause

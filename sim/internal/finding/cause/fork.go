@@ -17,13 +17,16 @@ type fork struct {
 	fieldWrite
 	// isMade reports that the failing run makes the write. Otherwise only the passing run does.
 	isMade bool
+	// isAlone reports that the other run has no such write of the field.
+	isAlone bool
 }
 
 // A fieldWrite gives a field a value, or removes the field if value is empty.
 type fieldWrite struct {
-	value, process string
-	object         engine.Ref
-	at             time.Duration
+	path, value, process string
+	object               engine.Ref
+	at                   time.Duration
+	step                 int
 }
 
 // A fieldName identifies a field in every run of a scenario.
@@ -41,7 +44,7 @@ func forksOf(passing, failing []engine.Step) (all []fork) {
 		}
 	}
 	slices.SortFunc(all, func(a, b fork) int {
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.process, b.process), cmp.Compare(a.object.String(), b.object.String()))
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.process, b.process), cmp.Compare(a.object.String(), b.object.String()), cmp.Compare(a.step, b.step))
 	})
 	return all
 }
@@ -61,10 +64,10 @@ func forksOfField(passing, failing []fieldWrite) (all []fork) {
 		}
 	}
 	if omitted < len(passing) {
-		all = append(all, fork{fieldWrite: passing[omitted]})
+		all = append(all, fork{fieldWrite: passing[omitted], isAlone: made == len(failing)})
 	}
 	if made < len(failing) {
-		all = append(all, fork{fieldWrite: failing[made], isMade: true})
+		all = append(all, fork{fieldWrite: failing[made], isMade: true, isAlone: omitted == len(passing)})
 	}
 	return all
 }
@@ -86,7 +89,7 @@ func fieldWrites(steps []engine.Step) map[fieldName][]fieldWrite {
 			object, before, after := names.of(c), state.FieldsByIndex(c.Before), state.FieldsByIndex(c.After)
 			add := func(path, value string) {
 				field := fieldName{object, path}
-				all[field] = append(all[field], fieldWrite{state.WithoutSuffixesAndTimes(value), s.Point.Process, c.Ref, s.At})
+				all[field] = append(all[field], fieldWrite{path, state.WithoutSuffixesAndTimes(value), s.Point.Process, c.Ref, s.At, i})
 			}
 			for path, value := range after {
 				if value != before[path] {
@@ -101,6 +104,11 @@ func fieldWrites(steps []engine.Step) map[fieldName][]fieldWrite {
 		}
 	}
 	return all
+}
+
+// changesIndexedField reports whether a change gives the field at a path of a fieldWrite another value.
+func changesIndexedField(c engine.Change, path string) bool {
+	return state.FieldsByIndex(c.Before)[path] != state.FieldsByIndex(c.After)[path]
 }
 
 // objectNames numbers the objects that have generated names, because such names differ between runs.

@@ -7,6 +7,9 @@ type Mark struct {
 	Line     int    `json:"line"`
 	Function string `json:"function"`
 	Act      Act    `json:"act"`
+	// Queue and Key name the reconcile that runs the line. They are set only for a check with an expression.
+	Queue string `json:"queue,omitempty"`
+	Key   string `json:"key,omitempty"`
 	// Request is the request that Act is about, such as "create Job". It may be empty.
 	Request string `json:"request,omitempty"`
 	// Failed is the request whose failure leads to the marked line. Stale lists what the cache lacks, such

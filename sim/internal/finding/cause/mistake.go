@@ -44,6 +44,8 @@ type Diagnosis struct {
 	// Rank is the rank as far as the failing run alone shows it. RankWith also considers how the state
 	// heals.
 	Rank consequence.HealingRank
+	// OwnFaults are the faults of the scenario itself, if Mark comes from a comparison with the run without them.
+	OwnFaults fault.Schedule
 }
 
 // RankWith returns the rank of a failure that heals as h says.
@@ -62,6 +64,9 @@ type TracedFailure struct {
 	Faults fault.Schedule
 	// Passing is a run with call stacks that reaches the expected state, or nil.
 	Passing *run.Result
+	// WithoutOwnFaults may stand in for a missing Passing. It returns a passing run with call stacks of the scenario without its
+	// own schedule, or nil.
+	WithoutOwnFaults func() *run.Result
 	// Typical is another run with call stacks, or nil. It shows where the code makes writes that Run lacks.
 	Typical *engine.Trace
 	// Source may be nil. Without it, a diagnosis knows only the code that some run has reached.
@@ -81,10 +86,40 @@ type inquiry struct {
 	// steps and path end when the check fails.
 	steps []engine.Step
 	path  []visit
+	// isChecked and takes are set if the inquiry has a focus on the objects that the check reads. See takesOf.
+	isChecked func(engine.Ref) bool
+	takes     map[workerID]*engine.Note
 }
 
 // Diagnose finds the mistake behind a failure, and the line that makes it.
+//
+// The mistake comes from the paths of all objects, because baselines store its ID. For a check with an expression, the mark comes
+// from a second inquiry, which keeps to the reconciles of the objects that the expression reads.
 func Diagnose(f TracedFailure) Diagnosis {
+	d := newInquiry(f).conclude()
+	isChecked := ObjectsOf(f.Run.Scenario, f.Check.Name)
+	if isChecked == nil {
+		return d
+	}
+	if f.WithoutOwnFaults != nil && f.Passing == nil {
+		if f.Passing = f.WithoutOwnFaults(); f.Passing != nil {
+			for _, injected := range f.Run.ExactSchedule() {
+				d.OwnFaults = append(d.OwnFaults, injected.Fault)
+			}
+			f.Faults = d.OwnFaults
+		}
+	}
+	q := newInquiry(f)
+	q.isChecked = isChecked
+	q.takes = takesOf(f.Run.Trace.Notes)
+	q.program.separateCalls(f.Run.Trace.Steps, q.analyzer.reference.steps)
+	focused := q.conclude()
+	d.Mark = focused.Mark
+	d.Writer = focused.Writer
+	return d
+}
+
+func newInquiry(f TracedFailure) *inquiry {
 	q := &inquiry{TracedFailure: f, analyzer: New(cmp.Or(f.Passing, f.Run), nil), violation: violationOf(f.Run.Violations, f.Check.Name)}
 	if f.Blamed != nil {
 		q.analyzer.underTest = f.Blamed.underTest
@@ -107,9 +142,14 @@ func Diagnose(f TracedFailure) Diagnosis {
 		q.steps = q.steps[:late]
 	}
 	q.path = q.program.visits(f.Run.Trace, f.Check.At)
+	return q
+}
+
+// conclude returns the diagnosis, with a mark of last resort and with the evidence for its mark.
+func (q *inquiry) conclude() Diagnosis {
 	d := q.diagnose()
-	d.Run = f.Run
-	if d.Mark.File == "" && !isFatalPanic(&f) && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
+	d.Run = q.Run
+	if d.Mark.File == "" && !isFatalPanic(&q.TracedFailure) && q.Check.Name != check.TimelineHappens && q.Check.Name != check.NoForbidden { // a library may have made the denied request
 		d.Mark = q.lastPosition()
 	}
 	d.Writer = cmp.Or(d.Writer, d.Mark)
@@ -205,19 +245,22 @@ func (m Mark) IsAbout(s *engine.Step) bool { return m.Request == requestName(s) 
 
 // lastPosition is the fallback if no diagnosis yields a mark. It finds the reconciler that made the last
 // write, and marks the return statement that ends the last reconcile of that reconciler. If there is no
-// such statement, it marks the write.
+// such statement, it marks the write. With a focus and traced queues, only a reconcile that has to do with the check counts.
 func (q *inquiry) lastPosition() Mark {
 	i := q.program.lastWrite(q.steps, anyStep)
+	if len(q.takes) > 0 {
+		i = keyInquiry{q}.lastRelevantRequest()
+	}
 	if i < 0 {
 		return Mark{}
 	}
-	return q.endOfReconcile(i)
+	return keyInquiry{q}.named(q.endOfReconcile(i), &q.steps[i])
 }
 
 // endOfReconcile is like lastPosition for the reconciler that makes the request of step i.
 func (q *inquiry) endOfReconcile(i int) Mark {
 	reconciler := q.program.reconcilerOf(&q.steps[i])
-	reconcile := lastReconcileOf(reconciler, q.path)
+	reconcile := keyInquiry{q}.lastReconcile(&q.steps[i])
 	if last := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) }); last >= 0 {
 		return returnAt(reconcile, q.program.origin(reconcile, last).at).mark(RunsLast)
 	}

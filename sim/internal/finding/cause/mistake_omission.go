@@ -19,7 +19,11 @@ type omissionInquiry struct{ *inquiry }
 func (q omissionInquiry) wrongState(broke int) Diagnosis {
 	var omitted *engine.Step
 	if q.Passing != nil {
-		switch d, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions); {
+		d, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions)
+		if q.isChecked != nil {
+			d, differs = q.analyzer.focused(q.Run, q.Check, d, differs)
+		}
+		switch {
 		case differs && !d.Omitted && (broke < 0 || d.Step <= broke):
 			return q.extraWrite(d.Step)
 		case differs && d.Omitted && (broke < 0 || d.Step < broke):
@@ -234,7 +238,7 @@ func (q omissionInquiry) followsResponse(v visit, reconciler frame) bool {
 // fails. For example, an update fails with a conflict, and the event with the newer version then enqueues
 // nothing.
 func (q omissionInquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
-	reconcile := lastReconcileOf(q.program.reconcilerOf(request), q.path)
+	reconcile := keyInquiry(q).lastReconcile(request)
 	if reconcile == nil || failed && request.Status() != http.StatusConflict {
 		return nil
 	}
@@ -257,7 +261,7 @@ func (q omissionInquiry) missedEvent(request *engine.Step, failed bool) *engine.
 func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 	stack := q.program.stack(omitted)
 	site, reconciler := q.program.site(stack), q.program.reconciler(stack)
-	reconcile := lastReconcileOf(reconciler, q.path)
+	reconcile := keyInquiry(q).lastReconcile(omitted)
 	if rejected := q.rejectedIn(reconcile, reconciler); rejected != nil && rejected == q.newFailure(len(q.steps)) {
 		return q.rejection(rejected)
 	}
@@ -268,7 +272,7 @@ func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 			d.nameWrite(stack, site, at.at)
 		}
 	}
-	d.Mark = d.Mark.about(omitted)
+	d.Mark = keyInquiry(q).named(d.Mark.about(omitted), omitted)
 	if failed := q.newFailure(len(q.steps)); failed != nil {
 		d.Mark.Failed = requestName(failed)
 	}

@@ -19,7 +19,10 @@ func (q *inquiry) extraWrite(i int) Diagnosis {
 	if created(s) != nil {
 		return q.duplicate(i)
 	}
-	d := Diagnosis{Mark: q.program.markRequest(s, Writes), Rank: consequence.Violates}
+	d := Diagnosis{Mark: keyInquiry{q}.named(q.program.markRequest(s, Writes), s), Rank: consequence.Violates}
+	if d.Mark.Key != "" {
+		d.Mark.Stale = kindsOf(staleObjects(q.Run.Trace.Steps[:i], s.Point.Process)).String()
+	}
 	if site := q.program.site(q.program.stack(s)); site.File != "" {
 		d.Mistake = Mistake{ids.Writes, site.name(), requestName(s)}
 	}

@@ -58,6 +58,8 @@ type program struct {
 	places map[string][]*engine.Waypoint
 	// requests holds the kinds for which each position has made a request, directly or through calls.
 	requests map[frame]map[string]bool
+	// calls holds the kinds that each position has changed in an external system. See separateCalls.
+	calls map[frame]map[string]bool
 	// writes holds the positions that have led to a write.
 	writes map[frame]bool
 
@@ -206,7 +208,24 @@ func (p *program) locate(at callstack.Frame) frame {
 }
 
 // isHelper reports whether a position makes requests for several kinds, as a shared createOrUpdate does.
-func (p *program) isHelper(f frame) bool { return len(p.requests[f]) > 1 }
+func (p *program) isHelper(f frame) bool { return len(p.requests[f]) > 1 || len(p.calls[f]) > 1 }
+
+// separateCalls makes a helper of each position whose calls to an external system change several kinds in some runs, such as
+// the function that commits every transaction of a database.
+func (p *program) separateCalls(runs ...[]engine.Step) {
+	p.calls = map[frame]map[string]bool{}
+	for _, s := range slices.Concat(runs...) {
+		if s.Point.Verb != engine.VerbCall || len(s.Changes) == 0 {
+			continue
+		}
+		for _, f := range p.stack(&s) {
+			if p.calls[f] == nil {
+				p.calls[f] = map[string]bool{}
+			}
+			p.calls[f][s.Changes[0].Ref.Kind] = true
+		}
+	}
+}
 
 // site returns the innermost frame of a stack that is not in a shared helper: the code that asks for the
 // request.

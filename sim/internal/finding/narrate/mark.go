@@ -49,15 +49,31 @@ func isSelfContained(m cause.Mark) bool {
 	}, m.Act)
 }
 
+// reconcileOf names the reconcile that runs a marked line, with its key if that is known.
+func reconcileOf(m cause.Mark) string {
+	if m.Key == "" {
+		return "the reconcile"
+	}
+	return "the reconcile of " + m.Key
+}
+
+// inReconcile returns a clause with the key of a mark, or "".
+func inReconcile(m cause.Mark) string {
+	if m.Key == "" {
+		return ""
+	}
+	return " in " + reconcileOf(m)
+}
+
 // branch says which way the reconcile goes at the condition of a mark.
 func branch(m cause.Mark) string {
 	switch {
 	case m.Condition == "":
-		return "the reconcile returns or branches off at the marked line"
+		return reconcileOf(m) + " returns or branches off at the marked line"
 	case m.Entered:
-		return "the reconcile returns " + within(m.Condition)
+		return reconcileOf(m) + " returns " + within(m.Condition)
 	}
-	return "the reconcile skips the marked block, " + blockOf(m.Condition)
+	return reconcileOf(m) + " skips the marked block, " + blockOf(m.Condition)
 }
 
 // blockOf quotes the condition of a block. IDs contain the condition, so only the sentence can reword that of an else branch.
@@ -101,12 +117,12 @@ func mark(m cause.Mark, explained bool) string {
 		return "the marked line creates the object, and the reconcile has no code to " + request
 	case cause.RunsLast:
 		if !explained {
-			return "no place was seen where the runs part; the marked line is the last that is known to have run"
+			return "no place was seen where the runs part; the marked line is the last that is known to have run" + inReconcile(m)
 		}
 	case cause.DropsError:
 		return "the error of the request to " + cmp.Or(m.Failed, request) + " ends at the marked line"
 	case cause.Writes:
-		return "the marked line leads to the request to " + request + because
+		return "the marked line leads to the request to " + request + inReconcile(m) + because
 	case cause.Repeats:
 		if m.Failed != "" {
 			return "the server rejects the marked request to " + request + " in every retry"

@@ -184,6 +184,9 @@ func (f *FailingRun) writtenCheck() string {
 	}
 	change := f.Write.Changes[0]
 	done := map[string]string{engine.Added: "created", engine.Modified: "updated", engine.Deleted: "deleted"}[change.Type]
+	if f.Write.Point.Verb == "delete" { // for an object with a finalizer, the change is an update
+		done = "deleted"
+	}
 	how := " is wrongly "
 	if f.Omitted {
 		how = " is not "

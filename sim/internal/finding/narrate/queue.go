@@ -37,7 +37,8 @@ func (f *FailingRun) lostWakeUp(a *render.Account) {
 		return
 	}
 	for _, k := range check.Keys(f.Run.Trace, f.Check.At) {
-		if !f.isTested(k.Process) || k.State() != check.KeyDropped || !f.passesMark(&k.Attempts[len(k.Attempts)-1]) {
+		isOtherKey := f.Mark.Key != "" && [2]string{k.Queue, k.Name} != [2]string{f.Mark.Queue, f.Mark.Key}
+		if isOtherKey || !f.isTested(k.Process) || k.State() != check.KeyDropped || !f.passesMark(&k.Attempts[len(k.Attempts)-1]) {
 			continue
 		}
 		if event := f.lateEvent(k); event != nil {

@@ -207,7 +207,24 @@ func (p *Player) diagnose(blamed *cause.Analyzer, failing *run.Result, s fault.S
 	if len(s) > 0 && !p.analyzer.FailsAnyway(failure.Check.Name) && p.detailedReference().Trace.Hash == p.reference.outcome.Hash {
 		failure.Passing = p.detailedReference()
 	}
+	if len(s) == 0 && len(p.Scenario.Schedule) > 0 {
+		failure.WithoutOwnFaults = p.passingWithoutOwnFaults
+	}
 	return code, new(cause.Diagnose(failure))
+}
+
+// passingWithoutOwnFaults runs the scenario without its schedule, with call stacks. It returns nil unless that run passes.
+func (p *Player) passingWithoutOwnFaults() *run.Result {
+	plain, written := *p, *p.Scenario.Scenario
+	written.Schedule = nil
+	var err error
+	if plain.Scenario, err = p.Scenario.Simulator().Compile(&written); err != nil {
+		return nil
+	}
+	if r := plain.execute(loop.Case{Stacks: true}); r.Status == run.Judged && !r.Red() {
+		return r
+	}
+	return nil
 }
 
 // healing finds out how long the failure of a check under a schedule lasts.
