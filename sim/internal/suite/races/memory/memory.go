@@ -6,9 +6,9 @@
 package memory
 
 import (
-	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/tried"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
@@ -18,7 +18,7 @@ type SearchMemory struct {
 	// Searches counts those searches, and Rounds their rounds. Of searches that have run side by side, only one counts.
 	Searches, Rounds int
 	// Tried holds the number of the search that has last run each trial, from 1.
-	Tried map[planning.TrialKey]int
+	Tried tried.Ledger[planning.TrialKey]
 	// Races holds the failures that those searches have seen, the latest first.
 	Races []KnownRace
 	// Code digests the program of the latest search and its values of Variables, which the suite has read in that search.
@@ -33,7 +33,7 @@ type SearchMemory struct {
 // New returns the memory of a suite that no search has seen. version is that of vmreplay.
 func New(s *suite.BuiltSuite, version string) *SearchMemory {
 	present := codeOf(s, version)
-	return &SearchMemory{Tried: map[planning.TrialKey]int{}, Code: present.digest(nil), present: present}
+	return &SearchMemory{Tried: tried.Ledger[planning.TrialKey]{}, Code: present.digest(nil), present: present}
 }
 
 // NoteVariables takes the variables of the environment that the suite reads without faults. A variable such as a feature gate
@@ -51,16 +51,8 @@ func (c Cohort) Has(key planning.TrialKey) bool { return c[key] }
 
 // Cohorts divides trials into those that have never been tried, and then by their last search, the oldest first.
 func (m *SearchMemory) Cohorts(keys []planning.TrialKey) (all []Cohort) {
-	bySearch := map[int]Cohort{}
-	for _, key := range keys {
-		last := m.Tried[key]
-		if bySearch[last] == nil {
-			bySearch[last] = Cohort{}
-		}
-		bySearch[last][key] = true
-	}
-	for _, last := range slices.Sorted(maps.Keys(bySearch)) {
-		all = append(all, bySearch[last])
+	for _, cohort := range m.Tried.Cohorts(keys) {
+		all = append(all, cohort)
 	}
 	return all
 }
@@ -102,9 +94,7 @@ func (m *SearchMemory) include(other *SearchMemory) {
 	} else {
 		m.NoteVariables(other.Variables)
 	}
-	for key, last := range other.Tried {
-		m.Tried[key] = max(m.Tried[key], last)
-	}
+	m.Tried.Include(other.Tried)
 	for _, known := range other.Races {
 		i := slices.IndexFunc(m.Races, func(own KnownRace) bool { return own.Race.ID == known.Race.ID })
 		if i < 0 {
@@ -115,8 +105,8 @@ func (m *SearchMemory) include(other *SearchMemory) {
 	}
 }
 
-// A search with a filter cannot tell which tests are gone, so a memory keeps their entries until it exceeds these limits.
-const maxTrials, maxRaces = 300_000, 200
+// A search with a filter cannot tell which tests are gone, so a memory keeps their entries until it exceeds its limits.
+const maxRaces = 200
 
 // shorten drops the oldest entries that exceed the limits.
 func (m *SearchMemory) shorten() {
@@ -126,8 +116,5 @@ func (m *SearchMemory) shorten() {
 		}
 		m.Races = m.Races[:maxRaces]
 	}
-	if excess := len(m.Tried) - maxTrials; excess > 0 {
-		oldestFirst := slices.SortedFunc(maps.Keys(m.Tried), func(a, b planning.TrialKey) int { return m.Tried[a] - m.Tried[b] })
-		m.Forget(oldestFirst[:excess])
-	}
+	m.Tried.Shorten()
 }

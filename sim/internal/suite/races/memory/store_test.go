@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/search/tried"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
@@ -47,7 +48,7 @@ func TestSearchesAtOnceLoseNothing(t *testing.T) {
 	st := Open(root, s, "")
 	racestest.ExpectEqual(t, "trials", len(st.Memory.Tried), searchers*searches)
 	try(t, st, 0)
-	files, _ := os.ReadDir(st.dir)
+	files, _ := os.ReadDir(st.folder.Dir)
 	racestest.ExpectEqual(t, "files after a search alone", len(files), 1)
 }
 
@@ -79,7 +80,7 @@ func TestADamagedOrForeignFileIsDiscardedOnce(t *testing.T) {
 		root, s := t.TempDir(), newSuite(t)
 		intact := Open(root, s, "")
 		try(t, intact, 1)
-		testfiles.Write(t, filepath.Join(intact.dir, "bad.json"), text)
+		testfiles.Write(t, filepath.Join(intact.folder.Dir, "bad.json"), text)
 		st := Open(root, s, "")
 		if len(st.Discarded) != 1 || !strings.Contains(st.Discarded[0].Error(), want) {
 			t.Errorf("%q: expected an error with %q, found %v", text, want, st.Discarded)
@@ -87,7 +88,7 @@ func TestADamagedOrForeignFileIsDiscardedOnce(t *testing.T) {
 		try(t, st, 2)
 		again := Open(root, s, "")
 		racestest.ExpectEqual(t, "errors of the next search", len(again.Discarded), 0)
-		racestest.ExpectEqual(t, "trials", again.Memory.Tried, map[planning.TrialKey]int{1: 1, 2: 2})
+		racestest.ExpectEqual(t, "trials", again.Memory.Tried, tried.Ledger[planning.TrialKey]{1: 1, 2: 2})
 	}
 }
 
@@ -118,7 +119,8 @@ func TestAKnownRaceKeepsEveryKindOfFaultAndNoCredential(t *testing.T) {
 	racestest.ExpectEqual(t, "schedule", known.Race.Schedule, race.Schedule)
 	racestest.ExpectEqual(t, "it is current", again.Memory.IsCurrent(known), true)
 	racestest.ExpectEqual(t, "it is current for another vmreplay", Open(root, s, "later").Memory.IsCurrent(known), false)
-	text, _ := os.ReadFile(st.read[0])
+	files, _ := filepath.Glob(filepath.Join(st.folder.Dir, "*.json"))
+	text, _ := os.ReadFile(files[0])
 	racestest.ExpectEqual(t, "the file has the credential", strings.Contains(string(text), "correct-horse"), false)
 }
 
@@ -142,10 +144,10 @@ func TestOnlyAVariableThatTheSuiteReadsCountsAsCode(t *testing.T) {
 
 func TestAFullMemoryDropsItsOldestEntries(t *testing.T) {
 	m := New(newSuite(t), "")
-	for key := range maxTrials + 1 {
+	for key := range tried.MaxTrials + 1 {
 		m.Tried[planning.TrialKey(key)] = 2
 	}
 	m.Tried[5] = 1
 	m.shorten()
-	racestest.ExpectEqual(t, "trials, and the oldest", [2]int{len(m.Tried), m.Tried[5]}, [2]int{maxTrials, 0})
+	racestest.ExpectEqual(t, "trials, and the oldest", [2]int{len(m.Tried), m.Tried[5]}, [2]int{tried.MaxTrials, 0})
 }
