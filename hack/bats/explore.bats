@@ -64,9 +64,11 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
 
 @test "a scenario that fails without faults is a finding, whose replay expects the failure with --expect-red" {
   scenario=$(ovn_scenario target-pod-not-created)
-  explore none --first --out found
+  explore none --out found
   assert_exit 1
   assert_line "   Trigger  no fault is injected"
+  assert_line --partial "(1 scenario, 1 schedule)"
+  assert_line --partial "target-pod-not-created was not searched"
   vmreplay run found --variant none
   assert_exit 1
   explore none --first --out expected --expect-red
@@ -259,6 +261,19 @@ interrupt() {
   vmreplay explore "$scenario" --variant wake --for 300ms --jobs 1
   assert_exit 0
   assert_line --partial "nothing was found before the search was stopped"
+}
+
+@test "--for continues an earlier search, and --budget does not" {
+  export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
+  local attempt
+  for attempt in 1 2 4 8; do # a busy machine may need several searches until a schedule has passed
+    vmreplay run "$scenario" --variant wake --for "${attempt}s" --jobs 1
+    [[ $output != *"this search continues where"* ]] || break
+  done
+  assert_exit 0
+  assert_line --regexp '^memory +live-migration: this search continues where [1-9]'
+  explore wake --budget 5
+  refute_line --partial "continues"
 }
 
 # rejects TEXT -- ARGUMENT... expects exit code 2, empty stdout, and one line on stderr that

@@ -192,8 +192,8 @@ func (r *Report) statistics() (lines []string) {
 		shards = fmt.Sprintf(", shards %s of %d", joinInts(r.Shards), r.Of)
 	}
 	say("seed %d, budget %d, depth %d, bound %s%s", r.Seed, r.Budget, r.Depth, r.Bound, shards)
-	say("schedules  %d without faults, %d with a repeated fault, %d with one fault, %d with two, %d by PCT, %d random",
-		c.Written, c.Together, c.Singles, c.Pairs, c.PCT, c.Random)
+	say("schedules  %d without faults, %d predicted, %d with a repeated fault, %d with one fault, %d with two, %d by PCT, %d random",
+		c.Written, c.Predicted, c.Together, c.Singles, c.Pairs, c.PCT, c.Random)
 	say("skipped    %d of %d single faults as redundant: %d in a shared prefix, %d of unread events, %d on no-op writes, %d from the same state",
 		r.Skipped.Total(), r.Skipped.Of, r.Skipped.Shared, r.Skipped.Unread, r.Skipped.NoOp, r.Skipped.SameState)
 	say("pairs      %d pairs of faults: %d pruned as duplicates, %d as independent, %d as mutually exclusive; %d candidates",

@@ -50,6 +50,8 @@ type Report struct {
 	Source string `json:"source,omitempty"`
 	// Interrupted is true if the search ended before it used its budget.
 	Interrupted bool `json:"interrupted"`
+	// IsRedAsWritten reports that the reason was a failure without any added fault.
+	IsRedAsWritten bool `json:"-"`
 	// Unfinished is set only in the report of an earlier release. It names the checks whose failures did not become
 	// findings, because the search ended first.
 	Unfinished []string `json:"unfinished,omitempty"`
@@ -94,18 +96,19 @@ type Objection struct {
 
 // PhaseCounts holds the number of schedules that ran, by phase.
 type PhaseCounts struct {
-	Written  int `json:"written"`
-	Together int `json:"together"` // schedules with many faults of one type
-	Singles  int `json:"singles"`
-	Pairs    int `json:"pairs"`
-	PCT      int `json:"pct"`
-	Random   int `json:"random"`
-	Red      int `json:"red"` // failing schedules, in all phases
+	Written   int `json:"written"`
+	Together  int `json:"together"`            // schedules with many faults of one type
+	Predicted int `json:"predicted,omitempty"` // schedules that aim at one order of two operations
+	Singles   int `json:"singles"`
+	Pairs     int `json:"pairs"`
+	PCT       int `json:"pct"`
+	Random    int `json:"random"`
+	Red       int `json:"red"` // failing schedules, in all phases
 }
 
 // Total returns the number of schedules in all phases.
 func (c PhaseCounts) Total() int {
-	return c.Written + c.Together + c.Singles + c.Pairs + c.PCT + c.Random
+	return c.Written + c.Together + c.Predicted + c.Singles + c.Pairs + c.PCT + c.Random
 }
 
 // Pruned counts the pairs of single faults: all of them, those pruned for each reason, and those

@@ -128,6 +128,7 @@ func union(a, b []string) []string {
 func (c *PhaseCounts) add(o PhaseCounts) {
 	c.Written += o.Written
 	c.Together += o.Together
+	c.Predicted += o.Predicted
 	c.Singles += o.Singles
 	c.Pairs += o.Pairs
 	c.PCT += o.PCT

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/search/predict"
 )
 
 // batches returns schedules with many faults of one type, so that one run shows what each of them
@@ -19,15 +20,7 @@ import (
 func (g generator) batches(in windows) (all []fault.Schedule) {
 	relistAll, relistEach := g.relists(in)
 	all = slices.Concat(g.lostLeases(in), g.rewinds(in), relistAll)
-	late, failed := g.lateCaches(in), g.failedWrites(in)
-	for i := range max(len(late), len(failed)) {
-		if i < len(late) {
-			all = append(all, late[i])
-		}
-		if i < len(failed) {
-			all = append(all, failed[i])
-		}
-	}
+	all = append(all, predict.Alternate(g.lateCaches(in), g.failedWrites(in))...)
 	outages, _ := g.systemOutages(in)
 	return slices.Concat(all, g.lastWrites(in, fault.ConcurrentWrite(true), "update"), outages, relistEach)
 }

@@ -1,8 +1,8 @@
 package faults
 
 import (
+	"cmp"
 	"crypto/sha256"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/predict"
 )
 
 // A Course is the series of searches that try gives one scenario, each with a larger budget than the one before. Every
@@ -71,13 +72,12 @@ func (c *Course) sweepOf(p *Player, in windows) []fault.Schedule {
 	return c.sweep
 }
 
-// findPlaces returns the first write of each place. A place is a call stack with the verb and the kind of its request,
-// because one helper function often writes for many callers.
+// findPlaces returns the first write of each place: see predict.Place.
 func (c *Course) findPlaces(p *Player, in windows) (first []engine.Point) {
-	stacks := map[engine.Point][]string{}
+	places := map[engine.Point]string{}
 	for _, s := range p.detailedReference().Trace.Steps {
 		if s.Exchange != nil && len(s.Changes) > 0 {
-			stacks[s.Point] = s.Exchange.Callers
+			places[s.Point] = predict.Place(&s)
 		}
 	}
 	c.places = map[string]int{}
@@ -86,10 +86,7 @@ func (c *Course) findPlaces(p *Player, in windows) (first []engine.Point) {
 		if !engine.IsWrite(s.Point.Verb) || len(s.Changes) == 0 {
 			continue
 		}
-		name := s.Point.Name()
-		if stack := stacks[s.Point]; len(stack) > 0 {
-			name = fmt.Sprintln(s.Point.Process, s.Point.Verb, s.Point.Kind, s.Point.Detail, stack)
-		}
+		name := cmp.Or(places[s.Point], s.Point.Name())
 		place := slices.Index(names, name)
 		if place < 0 {
 			place, names, first = len(names), append(names, name), append(first, s.Point)

@@ -14,7 +14,7 @@
 //
 // A Search starts with the run without faults. Next come batches of faults of
 // one type, such as a relist at every deletion, delaying every event of one watch or failing every first write, which show
-// quickly whether any of them matters. It then goes from small schedules to large ones: each single
+// quickly whether any of them matters. For an author's scenario, they take turns with the schedules of package predict. It then goes from small schedules to large ones: each single
 // fault, writes that keep failing, outages of external systems, pairs of faults, PCT schedules and random schedules. The
 // coverage of the single faults selects the first pairs: see Lead.
 //
@@ -25,7 +25,7 @@
 //
 // The findings depend on the scenario, the variant, the seed and the budget, but not on the number
 // of workers or their speed: schedules are numbered before they run, and outcomes are processed in
-// that order.
+// that order. Only a search without a budget has a memory, which changes the order: see remembered.
 //
 // A Player runs schedules one at a time in this process. A Pool runs them in several processes,
 // because client-go uses math/rand's global source, which concurrent runs in one process would

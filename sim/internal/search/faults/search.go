@@ -3,7 +3,6 @@ package faults
 import (
 	"context"
 	"io/fs"
-	"net/http"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/tried"
 )
 
 // Options configure a search. The zero value is valid.
@@ -47,6 +47,13 @@ type Options struct {
 	BatchesOnly bool
 	// Suspects are schedules that are likely to fail. They run first, if Depth is above 1.
 	Suspects []fault.Schedule
+	// Predicts begins the search with the schedules of package predict, if Depth is above 1.
+	Predicts bool
+	// Memory, if set, has what earlier searches have tried, and receives what this one tries. The findings then depend on it.
+	Memory *tried.ScenarioMemory
+	// EndsIfRed ends a search of one shard after the run without faults if that run has a new finding, or if FailsAsWritten reports
+	// that the scenario fails with its own deadlines.
+	EndsIfRed, FailsAsWritten bool
 	// ByMistake makes one finding of the causes that one change of a source tree would fix. It has the ID
 	// that "vmreplay try" gives it, and Found is called only for its first cause.
 	ByMistake bool
@@ -197,151 +204,33 @@ func (s *Search) capDelays(all fault.Schedule) (kept fault.Schedule) {
 	return kept
 }
 
-// minSingles is how many single faults are tried before any pair, however small the budget is.
-const minSingles = 30
-
-// A phase is a series of schedules that are generated on demand.
-type phase struct {
-	name  string
-	count *int // the report's counter for this phase
-	n     int
-	make  func(i int) fault.Schedule
-	each  func(i int, o *ScheduleOutcome) // called for every outcome, including those of other shards
-}
-
-func (s *Search) search() error {
-	s.all = s.capDelays(s.player.generator().singleFaults(windows(s.o.Windows).split(s.o.Shared)))
-	s.choices = s.player.rank(s.all, s.o.Shared)
-	counts := &s.report.Schedules
-	left := s.o.Budget - 1
-	var together []fault.Schedule
-	singles := len(s.all)
-	if s.o.Depth > 1 {
-		together = s.batches(left)
-		left -= len(together)
-		singles = min(s.choices.needed, max(s.o.Budget/2, minSingles))
-	}
-	singles = min(singles, left)
-	s.total = s.share(s.o.Budget)
-	batchesOnly := s.o.BatchesOnly || s.course != nil && s.course.SweepOnly
-	if batchesOnly {
-		s.total = s.share(1 + len(together))
-	}
-	s.report.Skipped = s.choices.skipped(singles)
-	first := 1
-	if s.owns(0) {
-		counts.Written++
-		s.done++
-		s.record(0, nil, s.player.reference.outcome)
-		s.player.reference.outcome.Reach = Reach{}
-	}
-	if len(s.all) == 0 { // the windows hold no decision point
-		s.total = s.done
-		return nil
-	}
-	next := func(p phase) error {
-		from := first
-		first += p.n
-		return s.play(from, p)
-	}
-	err := next(phase{name: "batches of faults", count: &counts.Together, n: len(together), make: func(i int) fault.Schedule { return s.capDelays(together[i]) }})
-	if err != nil || batchesOnly {
-		return err
-	}
-	err = next(phase{
-		name: "single faults", count: &counts.Singles, n: singles,
-		make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[i]} },
-		each: s.recordSingle,
-	})
-	if err != nil {
-		return err
-	}
-	return s.deeper(singles, left-singles, next)
-}
-
-// batches returns the schedules of the first phase, of which the budget has left some.
-func (s *Search) batches(left int) []fault.Schedule {
-	p, in := s.player, windows(s.o.Windows).from(s.o.Shared)
-	all := slices.Clone(s.o.Suspects)
-	if s.o.LastWrites {
-		all = append(all, p.generator().lastWrites(in, fault.Status(http.StatusInternalServerError), "update", "patch")...)
-	}
-	switch {
-	case s.course == nil:
-		all, left = append(all, p.generator().batches(in)...), left/2
-	case s.course.SweepOnly:
-		all = append(all, s.course.sweepOf(p, in)...)
-	default:
-		all, left = distinct(slices.Concat(all, p.generator().lostLeases(in), p.generator().rewinds(in), s.course.sweepOf(p, in), p.generator().batches(in))), left/2
-	}
-	return all[:min(len(all), left)]
-}
-
-// distinct returns the first of each set of equal schedules.
-func distinct(all []fault.Schedule) []fault.Schedule {
-	seen := map[string]bool{}
-	return slices.DeleteFunc(all, func(s fault.Schedule) bool {
-		id := Identify(s)
-		repeats := seen[id]
-		seen[id] = true
-		return repeats
-	})
-}
-
-// deeper runs the search phases that follow the most promising single faults. Each gets up to half
-// of the remaining budget: pairs of faults, starting with writes that keep failing, outages, and pairs whose
-// first fault reached new coverage; the other single faults; and PCT, up to the expected number of
-// schedules for its depth. Random schedules use the rest.
-func (s *Search) deeper(singles, left int, next func(phase) error) error {
-	counts, seed := &s.report.Schedules, s.player.Seed
-	var lasting, drawn []fault.Schedule
-	if s.o.Depth > 1 {
-		lasting = s.player.generator().persistentlyFailingWrites(windows(s.o.Windows).from(s.o.Shared))
-		if s.o.Shared > 0 { // what a failure in the prefix leaves behind may show only after it
-			lasting = append(s.player.generator().failedWrites(windows{{Until: s.o.Shared}}), lasting...)
-		}
-		_, outages := s.player.generator().systemOutages(windows(s.o.Windows).from(s.o.Shared))
-		lasting = append(lasting, outages...)
-		lasting = lasting[:min(len(lasting), left/8)]
-		all := pairsOf(s.singles, s.player.reference.outcome.Order)
-		drawn = s.followed.first(left / 4)
-		drawn = append(drawn, all.first(left/2-len(lasting)-len(drawn))...)
-		s.report.Pairs = finding.Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
-	}
-	left -= len(lasting) + len(drawn)
-	others := min(len(s.all)-singles, (left+1)/2)
-	s.report.Skipped = s.choices.skipped(singles + others)
-	left -= others
-	pct := s.pct.within(left / 2)
-	anything := slices.Concat(slices.Collect(slices.Chunk(s.all, 1)), s.extra)
-	for _, p := range []phase{
-		{name: "lasting failures", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
-		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.capDelays(drawn[i]) }},
-		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[singles+i]} }},
-		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.pct.schedule(seed, uint64(i)) }},
-		{name: "random", count: &counts.Random, n: left - pct, make: func(i int) fault.Schedule {
-			return s.capDelays(randomSchedule(anything, seed, uint64(i)))
-		}},
-	} {
-		if err := next(p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // owns reports whether a schedule belongs to this shard.
 func (s *Search) owns(number int) bool { return number%s.o.Shards == s.o.Shard-1 }
 
 // share returns how many of the first n schedules belong to this shard.
 func (s *Search) share(n int) int { return (n + s.o.Shards - s.o.Shard) / s.o.Shards }
 
-// play runs this shard's schedules of a phase, or all of them if every shard needs all outcomes.
-func (s *Search) play(from int, p phase) error {
+// play runs some phases, one after the other.
+func (s *Search) play(phases ...phase) error {
+	for i := range phases {
+		if err := s.playPhase(&phases[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// playPhase runs this shard's schedules of a phase, or all of them if every shard needs all outcomes.
+func (s *Search) playPhase(p *phase) error {
 	scout := p.each != nil && s.o.Depth > 1
 	schedules := func(yield func(int, fault.Schedule) bool) {
 		for i := range p.n {
-			if (scout || s.owns(from+i)) && !yield(i, p.make(i)) {
+			if !scout && !s.owns(p.from+i) {
+				continue
+			}
+			schedule := p.make(i)
+			isOmitted := p.omits != nil && p.omits(schedule)
+			if !isOmitted && !yield(i, schedule) {
 				return
 			}
 		}
@@ -360,8 +249,8 @@ func (s *Search) play(from int, p phase) error {
 		if p.each != nil {
 			p.each(played.Number, played.Outcome)
 		}
-		if number := from + played.Number; s.owns(number) {
-			*p.count++
+		if number := p.from + played.Number; s.owns(number) {
+			*p.counter(played.Number)++
 			s.done++
 			s.record(number, played.Schedule, played.Outcome)
 		}
@@ -374,7 +263,8 @@ func (s *Search) play(from int, p phase) error {
 
 // over reports whether the search should stop early.
 func (s *Search) over() bool {
-	return s.o.First && s.hasNewFailure() || len(s.report.NoVerdict) >= maxNoVerdicts || s.course.isOutdated()
+	hasFirst := s.o.First && s.hasNewFailure()
+	return hasFirst || s.report.IsRedAsWritten || len(s.report.NoVerdict) >= maxNoVerdicts || s.course.isOutdated()
 }
 
 // recordSingle records the outcome of a single fault, for pairing.
@@ -422,6 +312,9 @@ func (s *Search) record(number int, schedule fault.Schedule, o *ScheduleOutcome)
 		s.o.Ran(o.Reach.Blocks)
 	}
 	c := &r.Coverage
+	if len(schedule) > 0 {
+		remembered{s.o.Memory}.note(schedule, o, c.Judged)
+	}
 	c.Decisions, c.Rules = union(c.Decisions, o.Reach.Points), union(c.Rules, o.Reach.Rules)
 	c.States, c.Judged = union(c.States, o.Reach.States), union(c.Judged, o.Reach.Judged)
 	if o.Red {

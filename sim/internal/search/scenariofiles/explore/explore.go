@@ -161,6 +161,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 		before := len(result.Reports)
 		limited, release := stop.After(ctx, s.For)
 		plain := s.runPlain(limited, plan.Cases[i])
+		starts[i].failsAsWritten = plain.failure != ""
 		err := strategy.Search(limited, &starts[i], &result)
 		release()
 		if err != nil {
@@ -220,7 +221,11 @@ type AsWritten struct{ Session *Session }
 // Search implements Strategy.
 func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResult) error {
 	s := w.Session
-	q := s.Query(start, s.OptionsFor(start))
+	o := s.OptionsFor(start)
+	o.EndsIfRed = s.FailOn == 0 && !s.UpdateBaseline // otherwise the command may pass, and must have searched
+	o.FailsAsWritten = start.failsAsWritten
+	o.Memory = s.openMemory(start, result)
+	q := s.Query(start, o)
 	q.Lacks = result.AddMissing
 	var unsaved error
 	q.Found = func(running *faults.Search, f *finding.Finding) {
@@ -231,6 +236,11 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 	r, err := faults.Drive(ctx, q)
 	if err != nil {
 		return err
+	}
+	result.saveMemory(start, o.Memory)
+	if r.IsRedAsWritten {
+		text := r.Scenario + " was not searched, because it fails without any added fault: correct the code or the scenario first"
+		result.Sections = append(result.Sections, render.Section{Label: render.LabelNotRun, Text: text})
 	}
 	if r.Of > 1 {
 		r.Source, err = start.digest()

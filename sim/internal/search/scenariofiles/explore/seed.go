@@ -26,6 +26,9 @@ type Seed struct {
 	Variant  string
 	Tree     *faults.Tree // nil for built-in controllers
 	cast     string       // see scenario.PlannedRun.Cast
+	// programs identifies the binaries that run the scenario, and failsAsWritten reports that its plainRun has a failure.
+	programs       func() string
+	failsAsWritten bool
 }
 
 // digest returns the value of finding.Report.Source.
@@ -67,7 +70,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenariofiles.Pl
 		return nil, nil, errors.New("--variant: a search is of one variant: vmreplay list --variants names them")
 	}
 	for _, c := range p.Cases {
-		start := Seed{Scenario: c.Scenario, Variant: c.Variant, cast: c.Cast}
+		start := Seed{Scenario: c.Scenario, Variant: c.Variant, cast: c.Cast, programs: p.SourceKey}
 		switch {
 		case c.OnlyCast:
 			start.Tree = s.castTree(p.Cast, c)

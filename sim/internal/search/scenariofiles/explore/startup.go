@@ -19,6 +19,7 @@ import (
 // program that has started, so a fault that only slows the first start down would give a false alarm.
 func (s *Session) OptionsFor(start *Seed) faults.Options {
 	o := s.Options
+	o.Predicts = true
 	if from := start.searchFrom(); from > 0 {
 		o.Windows = []faults.Window{{From: from}}
 	}

@@ -1,0 +1,51 @@
+package predict
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+)
+
+// failedRequests returns trials that each fail one request. The last request of a place comes first, because a later reconcile
+// often repairs what an earlier one has done wrong.
+func (r *Reference) failedRequests() (reads, writes []trial) {
+	steps := r.Trace.Steps
+	writesChecked := map[[2]string]bool{} // by process and worker
+	for i := range steps {
+		if s := &steps[i]; r.isWrite(s) && changesAny(s, r.IsChecked) {
+			writesChecked[[2]string{s.Point.Process, s.Worker}] = true
+		}
+	}
+	for i := range slices.Backward(steps) {
+		s := &steps[i]
+		if !r.MayFault(s) || s.Point.Process == engine.User {
+			continue
+		}
+		isNear := writesChecked[[2]string{s.Point.Process, s.Worker}]
+		switch {
+		case isRead(s):
+			reads = append(reads, trial{fault.Schedule{failing(s)}, Place(s), distanceIf(isNear || r.IsChecked(objectOf(s)))})
+		case isNear && r.isWrite(s) && canFail(s):
+			writes = append(writes, trial{fault.Schedule{failing(s)}, Place(s), distanceIf(changesAny(s, r.IsChecked))})
+		}
+	}
+	return reads, writes
+}
+
+// isRead reports whether a step reads objects from the API server. An informer repeats its own list, so only those of reconciles count.
+func isRead(s *engine.Step) bool {
+	isOfReconcile := s.Point.Verb == "list" && s.Worker != ""
+	return s.Point.Kind != "" && (s.Point.Verb == "get" || isOfReconcile)
+}
+
+// canFail is false for a call that is answered from the client's own memory, or that returns no error.
+func canFail(s *engine.Step) bool {
+	moment := fault.Moment{Point: s.Point, Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised}
+	return slices.ContainsFunc(moment.Try(), func(t fault.Trial) bool { return t.Fault == failing(s) })
+}
+
+func failing(s *engine.Step) engine.Fault {
+	return engine.Fault{Point: s.Point.String(), Effect: fault.Status(http.StatusInternalServerError)}
+}
