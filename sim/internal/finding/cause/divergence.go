@@ -33,7 +33,7 @@ type Divergence struct {
 // check. ok is false if the reference run fails too, or if both make the same writes and differ only in timing.
 func (a *Analyzer) Compare(failing *run.Result) (d Divergence, ok bool) {
 	d, ok = a.compareWrites(failing, allWrites)
-	return a.focused(failing, a.FirstFailed(failing), d, ok)
+	return focused(a, failing, a.FirstFailed(failing), d, ok)
 }
 
 func allWrites(ours, _ []write) []write { return ours }
@@ -66,13 +66,13 @@ func (a *Analyzer) compareWrites(failing *run.Result, suspects func(ours, theirs
 	case made == nil && omitted == nil:
 		return d, false
 	case omitted == nil || made != nil && steps[made.step].At < passing[omitted.step].At:
-		return a.divergence(made, true, steps), true
+		return newDivergence(a, made, true, steps), true
 	}
-	return a.divergence(omitted, false, steps), true
+	return newDivergence(a, omitted, false, steps), true
 }
 
-// divergence describes a write that only the failing run with the given steps makes, or else only the reference run.
-func (a *Analyzer) divergence(w *write, isMade bool, steps []engine.Step) (d Divergence) {
+// newDivergence describes a write that only the failing run with the given steps makes, or else only the reference run.
+func newDivergence(a *Analyzer, w *write, isMade bool, steps []engine.Step) (d Divergence) {
 	if isMade {
 		d = divergenceAt(w, steps)
 		d.Step = w.step

@@ -53,7 +53,7 @@ type focus struct {
 
 // focused returns the divergence that explains a failed check: first if that has to do with the checked objects, and otherwise
 // the write with which one of those objects takes another course. differs reports that first exists.
-func (a *Analyzer) focused(failing *run.Result, failed *check.Result, first Divergence, differs bool) (Divergence, bool) {
+func focused(a *Analyzer, failing *run.Result, failed *check.Result, first Divergence, differs bool) (Divergence, bool) {
 	if failed == nil || !a.reference.passes || failed.After != (engine.Point{}) { // a check that a write violates names that write
 		return first, differs
 	}
@@ -138,7 +138,7 @@ func (f focus) divergenceOf(k fork) Divergence {
 		steps = f.failing.Steps
 	}
 	w := &write{name: PointName(steps[k.step].Point.Requested()), step: k.step}
-	d := f.divergence(w, k.isMade, f.failing.Steps)
+	d := newDivergence(f.Analyzer, w, k.isMade, f.failing.Steps)
 	request := *d.Request // one transaction may change several objects, of which the account names the first
 	request.Changes = slices.DeleteFunc(slices.Clone(request.Changes), func(c engine.Change) bool { return c.Ref != k.object })
 	d.Request = &request

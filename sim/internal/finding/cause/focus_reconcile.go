@@ -54,7 +54,8 @@ func (q keyInquiry) lastReconcile(request *engine.Step) (path []visit) {
 			}
 			continue
 		}
-		if v.enters(reconciler) || v.after > path[0].after && q.isRival(&q.Run.Trace.Steps[v.after-1], request) {
+		followsRival := v.after > path[0].after && q.isRival(&q.Run.Trace.Steps[v.after-1], request)
+		if followsRival || v.enters(reconciler) {
 			rivalAfter = v.after
 		}
 		if v.after != rivalAfter {

@@ -96,7 +96,7 @@ type inquiry struct {
 // The mistake comes from the paths of all objects, because baselines store its ID. For a check with an expression, the mark comes
 // from a second inquiry, which keeps to the reconciles of the objects that the expression reads.
 func Diagnose(f TracedFailure) Diagnosis {
-	d := newInquiry(f).conclude()
+	d := conclude(newInquiry(f))
 	isChecked := ObjectsOf(f.Run.Scenario, f.Check.Name)
 	if isChecked == nil {
 		return d
@@ -113,9 +113,9 @@ func Diagnose(f TracedFailure) Diagnosis {
 	q.isChecked = isChecked
 	q.takes = takesOf(f.Run.Trace.Notes)
 	q.program.separateCalls(f.Run.Trace.Steps, q.analyzer.reference.steps)
-	focused := q.conclude()
-	d.Mark = focused.Mark
-	d.Writer = focused.Writer
+	withFocus := conclude(q)
+	d.Mark = withFocus.Mark
+	d.Writer = withFocus.Writer
 	return d
 }
 
@@ -146,7 +146,7 @@ func newInquiry(f TracedFailure) *inquiry {
 }
 
 // conclude returns the diagnosis, with a mark of last resort and with the evidence for its mark.
-func (q *inquiry) conclude() Diagnosis {
+func conclude(q *inquiry) Diagnosis {
 	d := q.diagnose()
 	d.Run = q.Run
 	if d.Mark.File == "" && !isFatalPanic(&q.TracedFailure) && q.Check.Name != check.TimelineHappens && q.Check.Name != check.NoForbidden { // a library may have made the denied request

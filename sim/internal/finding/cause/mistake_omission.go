@@ -21,7 +21,7 @@ func (q omissionInquiry) wrongState(broke int) Diagnosis {
 	if q.Passing != nil {
 		d, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions)
 		if q.isChecked != nil {
-			d, differs = q.analyzer.focused(q.Run, q.Check, d, differs)
+			d, differs = focused(q.analyzer, q.Run, q.Check, d, differs)
 		}
 		switch {
 		case differs && !d.Omitted && (broke < 0 || d.Step <= broke):

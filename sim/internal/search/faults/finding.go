@@ -208,13 +208,13 @@ func (p *Player) diagnose(blamed *cause.Analyzer, failing *run.Result, s fault.S
 		failure.Passing = p.detailedReference()
 	}
 	if len(s) == 0 && len(p.Scenario.Schedule) > 0 {
-		failure.WithoutOwnFaults = p.passingWithoutOwnFaults
+		failure.WithoutOwnFaults = func() *run.Result { return passingWithoutOwnFaults(p) }
 	}
 	return code, new(cause.Diagnose(failure))
 }
 
-// passingWithoutOwnFaults runs the scenario without its schedule, with call stacks. It returns nil unless that run passes.
-func (p *Player) passingWithoutOwnFaults() *run.Result {
+// passingWithoutOwnFaults runs a player's scenario without its schedule, with call stacks. It returns nil unless that run passes.
+func passingWithoutOwnFaults(p *Player) *run.Result {
 	plain, written := *p, *p.Scenario.Scenario
 	written.Schedule = nil
 	var err error

@@ -40,16 +40,21 @@ func numberPhases(from int, phases ...phase) ([]phase, int) {
 	return phases, from
 }
 
+// A phasePlanner chooses the schedules of the phases of a search.
+type phasePlanner struct{ search *Search }
+
 func (s *Search) search() error {
+	plan := phasePlanner{s}
 	s.all = s.capDelays(s.player.generator().singleFaults(windows(s.o.Windows).split(s.o.Shared)))
 	s.choices = s.player.rank(s.all, s.o.Shared)
 	left := s.o.Budget - 1
 	var together, predicted []fault.Schedule
 	if s.o.Depth > 1 {
-		together = s.batches(left)
+		together = plan.batches(left)
 	}
 	s.total = s.share(s.o.Budget)
-	batchesOnly := s.o.BatchesOnly || s.course != nil && s.course.SweepOnly
+	sweepOnly := s.course != nil && s.course.SweepOnly
+	batchesOnly := s.o.BatchesOnly || sweepOnly
 	if batchesOnly {
 		s.total = s.share(1 + len(together))
 	}
@@ -60,7 +65,7 @@ func (s *Search) search() error {
 		return nil
 	}
 	if most := left / 4; s.o.Predicts && s.o.Depth > 1 && most > 0 && !s.over() {
-		predicted = s.player.predicted(windows(s.o.Windows).from(s.o.Shared))
+		predicted = predictedFor(s.player, windows(s.o.Windows).from(s.o.Shared))
 		predicted = predicted[:min(len(predicted), most)]
 	}
 	left -= len(together) + len(predicted)
@@ -69,7 +74,7 @@ func (s *Search) search() error {
 		singles = min(s.choices.needed, max(s.o.Budget/2, minSingles), left)
 	}
 	s.report.Skipped = s.choices.skipped(singles)
-	first, next := numberPhases(1, s.firstPhase(predicted, together), phase{
+	first, next := numberPhases(1, plan.firstPhase(predicted, together), phase{
 		name: "single faults", count: &s.report.Schedules.Singles, n: singles,
 		make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[i]} },
 		each: s.recordSingle,
@@ -80,7 +85,7 @@ func (s *Search) search() error {
 	if err := s.play(remembered{s.o.Memory}.inTurn(first)...); err != nil {
 		return err
 	}
-	deeper, _ := numberPhases(next, s.deeper(singles, left-singles)...)
+	deeper, _ := numberPhases(next, plan.deeper(singles, left-singles)...)
 	return s.play(deeper...)
 }
 
@@ -100,7 +105,8 @@ func (s *Search) recordReference() {
 }
 
 // batches returns the schedules of the first phase, of which the budget has left some.
-func (s *Search) batches(left int) []fault.Schedule {
+func (plan phasePlanner) batches(left int) []fault.Schedule {
+	s := plan.search
 	p, in := s.player, windows(s.o.Windows).from(s.o.Shared)
 	all := slices.Clone(s.o.Suspects)
 	if s.o.LastWrites {
@@ -132,7 +138,8 @@ func distinct(all []fault.Schedule) []fault.Schedule {
 // of the remaining budget: pairs of faults, starting with writes that keep failing, outages, and pairs whose
 // first fault reached new coverage; the other single faults; and PCT, up to the expected number of
 // schedules for its depth. Random schedules use the rest.
-func (s *Search) deeper(singles, left int) []phase {
+func (plan phasePlanner) deeper(singles, left int) []phase {
+	s := plan.search
 	counts, seed, memory := &s.report.Schedules, s.player.Seed, remembered{s.o.Memory}
 	var lasting, drawn []fault.Schedule
 	if s.o.Depth > 1 {

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/predict"
 )
 
-// predicted returns the schedules that package predict derives from the run without faults. It repeats that run with call stacks.
-func (p *Player) predicted(in windows) []fault.Schedule {
+// predictedFor returns the schedules that package predict derives from a player's run without faults. It repeats that run with call stacks.
+func predictedFor(p *Player, in windows) []fault.Schedule {
 	g := p.generator()
 	mayFault, owners := map[engine.Point]bool{}, watchedOwners(p.reference.steps)
 	for s := range g.candidateSteps(g.firstUserStep(), in) {
@@ -27,7 +27,7 @@ func (p *Player) predicted(in windows) []fault.Schedule {
 			readers = append(readers, reads)
 		}
 	}
-	reference := predict.Reference{
+	reference := predict.FaultFreeRun{
 		Trace:    p.detailedReference().Trace,
 		MayFault: func(s *engine.Step) bool { return mayFault[s.Point] },
 		IsChecked: func(ref engine.Ref) bool { // checks without an expression, such as settles, are about all objects
@@ -44,7 +44,8 @@ type countedSchedule struct {
 }
 
 // firstPhase lets the predicted schedules and the batches take turns, because the batches guard against what the prediction misses.
-func (s *Search) firstPhase(predicted, batches []fault.Schedule) phase {
+func (plan phasePlanner) firstPhase(predicted, batches []fault.Schedule) phase {
+	s := plan.search
 	counted := func(schedules []fault.Schedule, count *int) (all []countedSchedule) {
 		for _, schedule := range schedules {
 			all = append(all, countedSchedule{schedule, count})

@@ -47,7 +47,7 @@ type actionPair struct {
 }
 
 // movedActions returns the trials of all pairs, those of the last actions first.
-func (r *Reference) movedActions() (all []trial) {
+func (r *FaultFreeRun) movedActions() (all []trial) {
 	actions := r.userActions()
 	var pairs []actionPair
 	latest := map[engine.Ref]*userAction{}
@@ -67,7 +67,7 @@ func (r *Reference) movedActions() (all []trial) {
 	return all
 }
 
-func (r *Reference) userActions() (all []*userAction) {
+func (r *FaultFreeRun) userActions() (all []*userAction) {
 	for i := range r.Trace.Steps {
 		switch s := &r.Trace.Steps[i]; {
 		case s.Point.Process == engine.User:
@@ -90,7 +90,7 @@ func keepsOrder(moved *userAction, delay time.Duration, actions []*userAction) b
 
 // overtaken returns the trial for a pair in which one action edits the object, and only the reconciles of the other write it.
 // The edit comes just before the other action, and its event is late. Its reconcile then reads the object without those writes.
-func (r *Reference) overtaken(pair actionPair) []trial {
+func (r *FaultFreeRun) overtaken(pair actionPair) []trial {
 	delay := pair.second.At - pair.first.At
 	switch editsFirst := pair.first.changes(pair.object); {
 	case editsFirst == pair.second.changes(pair.object):
@@ -116,7 +116,7 @@ func (r *Reference) overtaken(pair actionPair) []trial {
 
 // interrupted returns the trials in which the second action comes just after a write of the object that the first leads to. Each
 // write also fails once, so that its retry follows the reconcile of the second action.
-func (r *Reference) interrupted(pair actionPair) (all []trial) {
+func (r *FaultFreeRun) interrupted(pair actionPair) (all []trial) {
 	for _, w := range pair.first.writes {
 		if !changesAny(w, func(ref engine.Ref) bool { return ref == pair.object }) {
 			continue

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
-// A Reference is a run without faults, with what a search knows about it.
-type Reference struct {
+// A FaultFreeRun is a run without faults, with what a search knows about it.
+type FaultFreeRun struct {
 	// Trace should have call stacks. Without them, all requests with one name count as one place.
 	Trace *engine.Trace
 	// MayFault reports whether a step is the user's or that of a process under test, and may get a fault.
@@ -32,7 +32,7 @@ type trial struct {
 const maxPerType = 32
 
 // Schedules returns the predicted schedules, the most promising first.
-func (r *Reference) Schedules() []fault.Schedule {
+func (r *FaultFreeRun) Schedules() []fault.Schedule {
 	reads, writes := r.failedRequests()
 	return Alternate(best(r.movedActions()), best(r.staleReads()), best(reads), best(writes))
 }
@@ -81,7 +81,7 @@ func changesAny(s *engine.Step, is func(engine.Ref) bool) bool {
 }
 
 // isWrite reports whether a step is a change that a process under test makes, and that may get a fault.
-func (r *Reference) isWrite(s *engine.Step) bool {
+func (r *FaultFreeRun) isWrite(s *engine.Step) bool {
 	return len(s.Changes) > 0 && fault.IsInFlight(s.Point) && r.MayFault(s)
 }
 

@@ -46,8 +46,8 @@ func (r *script) wakes(worker string) {
 	r.Notes = append(r.Notes, add, get)
 }
 
-func (r *script) reference() *Reference {
-	return &Reference{Trace: &r.Trace, MayFault: func(*engine.Step) bool { return true }, IsChecked: func(ref engine.Ref) bool { return ref.Kind == "Vpc" }}
+func (r *script) reference() *FaultFreeRun {
+	return &FaultFreeRun{Trace: &r.Trace, MayFault: func(*engine.Step) bool { return true }, IsChecked: func(ref engine.Ref) bool { return ref.Kind == "Vpc" }}
 }
 
 func expectSchedules(t *testing.T, schedules []fault.Schedule, want ...string) {

@@ -10,7 +10,7 @@ import (
 
 // failedRequests returns trials that each fail one request. The last request of a place comes first, because a later reconcile
 // often repairs what an earlier one has done wrong.
-func (r *Reference) failedRequests() (reads, writes []trial) {
+func (r *FaultFreeRun) failedRequests() (reads, writes []trial) {
 	steps := r.Trace.Steps
 	writesChecked := map[[2]string]bool{} // by process and worker
 	for i := range steps {
@@ -37,7 +37,8 @@ func (r *Reference) failedRequests() (reads, writes []trial) {
 // isRead reports whether a step reads objects from the API server. An informer repeats its own list, so only those of reconciles count.
 func isRead(s *engine.Step) bool {
 	isOfReconcile := s.Point.Verb == "list" && s.Worker != ""
-	return s.Point.Kind != "" && (s.Point.Verb == "get" || isOfReconcile)
+	isGet := s.Point.Verb == "get" && s.Point.Kind != ""
+	return isGet || isOfReconcile
 }
 
 // canFail is false for a call that is answered from the client's own memory, or that returns no error.

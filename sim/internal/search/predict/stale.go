@@ -14,7 +14,7 @@ import (
 const reconcileTime = time.Second
 
 // staleReads returns trials that each hold a watch event until a reconcile that the event does not start has made its write.
-func (r *Reference) staleReads() (all []trial) {
+func (r *FaultFreeRun) staleReads() (all []trial) {
 	steps, woken := r.Trace.Steps, r.wokenWorkers()
 	writers := map[engine.Ref]*engine.Step{}
 	var writes []*engine.Step
@@ -45,7 +45,7 @@ func (r *Reference) staleReads() (all []trial) {
 
 // overtaker returns the first of some later writes that a delay of an event can precede, and that changes the event's object or a
 // checked one. The reconciles of the workers that the event wakes would be just as late.
-func (r *Reference) overtaker(event *engine.Step, woken []string, writes []*engine.Step) *engine.Step {
+func (r *FaultFreeRun) overtaker(event *engine.Step, woken []string, writes []*engine.Step) *engine.Step {
 	isRelevant := func(ref engine.Ref) bool { return ref == objectOf(event) || r.IsChecked(ref) }
 	for _, w := range writes {
 		gap := w.At - event.At
@@ -60,7 +60,7 @@ func (r *Reference) overtaker(event *engine.Step, woken []string, writes []*engi
 	return nil
 }
 
-func (r *Reference) staleRead(event, writer, later *engine.Step) trial {
+func (r *FaultFreeRun) staleRead(event, writer, later *engine.Step) trial {
 	object := objectOf(event)
 	isSameObject := changesAny(later, func(ref engine.Ref) bool { return ref == object })
 	isOwnWrite := writer.Point.Process == event.Point.Process
@@ -73,7 +73,7 @@ func (r *Reference) staleRead(event, writer, later *engine.Step) trial {
 }
 
 // wokenWorkers returns the workers whose keys are enqueued after each step, by the index of that step.
-func (r *Reference) wokenWorkers() map[int][]string {
+func (r *FaultFreeRun) wokenWorkers() map[int][]string {
 	workers := map[[3]string]string{}
 	for _, n := range r.Trace.Notes {
 		if n.Op == protocol.QueueGet {

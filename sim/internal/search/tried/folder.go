@@ -13,21 +13,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
 
-// A Folder holds the files of one memory. A search reads all files there, writes their union with its own results under a new
+// A MemoryFolder holds the files of one memory. A search reads all files there, writes their union with its own results under a new
 // name, and only then removes the files that it has read. So searches that run side by side need no lock, and the memories of
 // several machines are joined by copying their folders together.
-type Folder struct {
+type MemoryFolder struct {
 	Dir  string
 	read []string
 }
 
 // FolderOf returns the folder in root for the memory with a name. Neither need exist.
-func FolderOf(root, name string) *Folder {
-	return &Folder{Dir: filepath.Join(root, fmt.Sprintf("%.12x", sha256.Sum256([]byte(name))))}
+func FolderOf(root, name string) *MemoryFolder {
+	return &MemoryFolder{Dir: filepath.Join(root, fmt.Sprintf("%.12x", sha256.Sum256([]byte(name))))}
 }
 
 // Read passes the text of each file to include. It returns an error for each file that is damaged or foreign.
-func (f *Folder) Read(include func(text []byte) error) (discarded []error) {
+func (f *MemoryFolder) Read(include func(text []byte) error) (discarded []error) {
 	// A search that ends meanwhile replaces the listed files with one that only another listing shows.
 	for isComplete := false; !isComplete; {
 		isComplete = true
@@ -53,7 +53,7 @@ func (f *Folder) Read(include func(text []byte) error) (discarded []error) {
 }
 
 // Replace writes a new file, and removes those that have been read, including the discarded ones.
-func (f *Folder) Replace(text []byte) error {
+func (f *MemoryFolder) Replace(text []byte) error {
 	if err := wholefile.Folder(f.Dir); err != nil {
 		return err
 	}

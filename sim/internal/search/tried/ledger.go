@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// A Ledger holds the number of the search that has last run each trial, from 1.
-type Ledger[K comparable] map[K]int
+// A TrialLedger holds the number of the search that has last run each trial, from 1.
+type TrialLedger[K comparable] map[K]int
 
 // Cohorts divides trials into those that have never been tried, and then by their last search, the oldest first.
-func (l Ledger[K]) Cohorts(keys []K) (all []map[K]bool) {
+func (l TrialLedger[K]) Cohorts(keys []K) (all []map[K]bool) {
 	bySearch := map[int]map[K]bool{}
 	for _, key := range keys {
 		last := l[key]
@@ -26,7 +26,7 @@ func (l Ledger[K]) Cohorts(keys []K) (all []map[K]bool) {
 }
 
 // Include adds the entries of another ledger.
-func (l Ledger[K]) Include(other Ledger[K]) {
+func (l TrialLedger[K]) Include(other TrialLedger[K]) {
 	for key, last := range other {
 		l[key] = max(l[key], last)
 	}
@@ -36,7 +36,7 @@ func (l Ledger[K]) Include(other Ledger[K]) {
 const MaxTrials = 300_000
 
 // Shorten drops the oldest entries that exceed the limit.
-func (l Ledger[K]) Shorten() {
+func (l TrialLedger[K]) Shorten() {
 	if excess := len(l) - MaxTrials; excess > 0 {
 		oldestFirst := slices.SortedFunc(maps.Keys(l), func(a, b K) int { return l[a] - l[b] })
 		for _, key := range oldestFirst[:excess] {
@@ -46,7 +46,7 @@ func (l Ledger[K]) Shorten() {
 }
 
 // Validate checks a stored ledger against its number of searches.
-func (l Ledger[K]) Validate(searches int) error {
+func (l TrialLedger[K]) Validate(searches int) error {
 	for _, last := range l {
 		if last < 1 || last > searches {
 			return fmt.Errorf("expected faults of the searches 1 to %d, found one of search %d", searches, last)

@@ -16,23 +16,23 @@ type ScenarioMemory struct {
 	// Earlier counts those searches.
 	Earlier int
 	// Passed is indexed by a hash of the schedule.
-	Passed Ledger[uint64]
+	Passed TrialLedger[uint64]
 
 	code   string
-	folder *Folder
+	folder *MemoryFolder
 }
 
 // A scenarioFile is the stored form of a ScenarioMemory.
 type scenarioFile struct {
 	Format, Code string
 	Searches     int
-	Passed       Ledger[uint64]
+	Passed       TrialLedger[uint64]
 }
 
 // OpenScenario reads the memory in a folder. code identifies all that decides a run. After a change of it, the memory is empty,
 // because the first schedules of a search are the likeliest to show what the change has broken.
-func OpenScenario(folder *Folder, code string) (m *ScenarioMemory, discarded []error) {
-	m = &ScenarioMemory{Passed: Ledger[uint64]{}, code: code, folder: folder}
+func OpenScenario(folder *MemoryFolder, code string) (m *ScenarioMemory, discarded []error) {
+	m = &ScenarioMemory{Passed: TrialLedger[uint64]{}, code: code, folder: folder}
 	return m, folder.Read(m.include)
 }
 

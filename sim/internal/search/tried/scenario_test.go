@@ -11,7 +11,7 @@ import (
 )
 
 // searchOnce stands for a search in which one schedule passes. It returns the memory as that search leaves it.
-func searchOnce(t *testing.T, root, code string, key uint64) (Ledger[uint64], []error) {
+func searchOnce(t *testing.T, root, code string, key uint64) (TrialLedger[uint64], []error) {
 	t.Helper()
 	m, discarded := OpenScenario(FolderOf(root, "web"), code)
 	m.MarkPassed(key)
@@ -25,8 +25,8 @@ func TestAScenarioMemoryLastsUntilTheCodeChanges(t *testing.T) {
 	root := t.TempDir()
 	for i, c := range []struct {
 		code string
-		want Ledger[uint64]
-	}{{"old", Ledger[uint64]{0: 1}}, {"old", Ledger[uint64]{0: 1, 1: 2}}, {"new", Ledger[uint64]{2: 1}}} {
+		want TrialLedger[uint64]
+	}{{"old", TrialLedger[uint64]{0: 1}}, {"old", TrialLedger[uint64]{0: 1, 1: 2}}, {"new", TrialLedger[uint64]{2: 1}}} {
 		got, discarded := searchOnce(t, root, c.code, uint64(i))
 		if diff := cmp.Diff(c.want, got); diff != "" || discarded != nil {
 			t.Errorf("search %d has discarded %v (-want +got):\n%s", i+1, discarded, diff)

@@ -18,7 +18,7 @@ type SearchMemory struct {
 	// Searches counts those searches, and Rounds their rounds. Of searches that have run side by side, only one counts.
 	Searches, Rounds int
 	// Tried holds the number of the search that has last run each trial, from 1.
-	Tried tried.Ledger[planning.TrialKey]
+	Tried tried.TrialLedger[planning.TrialKey]
 	// Races holds the failures that those searches have seen, the latest first.
 	Races []KnownRace
 	// Code digests the program of the latest search and its values of Variables, which the suite has read in that search.
@@ -33,7 +33,7 @@ type SearchMemory struct {
 // New returns the memory of a suite that no search has seen. version is that of vmreplay.
 func New(s *suite.BuiltSuite, version string) *SearchMemory {
 	present := codeOf(s, version)
-	return &SearchMemory{Tried: tried.Ledger[planning.TrialKey]{}, Code: present.digest(nil), present: present}
+	return &SearchMemory{Tried: tried.TrialLedger[planning.TrialKey]{}, Code: present.digest(nil), present: present}
 }
 
 // NoteVariables takes the variables of the environment that the suite reads without faults. A variable such as a feature gate

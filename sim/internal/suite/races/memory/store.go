@@ -25,7 +25,7 @@ type Store struct {
 	Discarded []error
 
 	suite  string
-	folder *tried.Folder
+	folder *tried.MemoryFolder
 }
 
 // nameOf identifies a suite in every checkout of its module. A trial finds more with the race detector than without.

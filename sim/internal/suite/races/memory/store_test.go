@@ -88,7 +88,7 @@ func TestADamagedOrForeignFileIsDiscardedOnce(t *testing.T) {
 		try(t, st, 2)
 		again := Open(root, s, "")
 		racestest.ExpectEqual(t, "errors of the next search", len(again.Discarded), 0)
-		racestest.ExpectEqual(t, "trials", again.Memory.Tried, tried.Ledger[planning.TrialKey]{1: 1, 2: 2})
+		racestest.ExpectEqual(t, "trials", again.Memory.Tried, tried.TrialLedger[planning.TrialKey]{1: 1, 2: 2})
 	}
 }
 
