@@ -40,6 +40,22 @@ func (d *departure) mark(act Act) Mark {
 	return m
 }
 
+// narrowed returns the departure of a return statement with the outermost guard that the path to the write in a passing run does not
+// enter. A block that both runs enter decides nothing, such as a case whose write follows the switch. Mistakes keep the wider
+// guard, because baselines store their IDs.
+func (d *departure) narrowed(reconcile, passing []visit) *departure {
+	returns := lastIndex(reconcile, func(v visit) bool { return v.Waypoint == d.at })
+	if d.guard == nil || !isReturn(d.at) || returns < 0 || !passes(passing, d.guard) {
+		return d
+	}
+	for _, i := range slices.Backward(guardsOf(reconcile, returns)) {
+		if block := reconcile[i].Waypoint; !passes(passing, block) {
+			return &departure{at: d.at, guard: block}
+		}
+	}
+	return d
+}
+
 // in returns the departure of a turn that a reconcile takes.
 func (t *turn) in(reconcile []visit) *departure {
 	if t.block != nil {

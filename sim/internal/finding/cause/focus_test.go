@@ -3,6 +3,7 @@ package cause_test
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -84,6 +85,17 @@ func (r *scriptedRun) writes(key, state string) *scriptedRun {
 	return r
 }
 
+// within puts all of the last reconcile into a case of a switch, which ends before the write.
+func (r *scriptedRun) within() *scriptedRun {
+	for i, ran := range slices.Backward(r.Ran) {
+		if ran.Path[0].Kind == engine.EntersFunction {
+			r.Ran[i].Path = slices.Insert(ran.Path, 1, waypoint(engine.EntersBlock, 11, 19, "case 11"))
+			break
+		}
+	}
+	return r
+}
+
 func TestTheMarkIsInTheReconcileOfTheCheckedObject(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{"focus.yaml": focusScenario})
 	loaded, err := new(scenariofiles.CodeSource).Load([]string{filepath.Join(dir, "focus.yaml")})
@@ -99,10 +111,11 @@ func TestTheMarkIsInTheReconcileOfTheCheckedObject(t *testing.T) {
 		passing, failing *scriptedRun
 		want             string
 	}{
-		{"another key is reconciled last", start().writes("checked", "ready"), start().returns("checked", 12).returns("other", 16), "skips 13 checked"},
-		{"another object differs first", start().writes("other", "ready").writes("checked", "ready"), start().returns("other", 16).returns("checked", 12), "skips 13 checked"},
+		{"another key is reconciled last", start().writes("checked", "ready"), start().returns("checked", 12).returns("other", 16), "skips 13 checked if at12"},
+		{"another object differs first", start().writes("other", "ready").writes("checked", "ready"), start().returns("other", 16).returns("checked", 12), "skips 13 checked if at12"},
 		{"the write is made and undone", start().writes("checked", "ready"), start().writes("checked", "ready").writes("checked", "old"), "writes 20 checked"},
-		{"no run passes", nil, start().returns("checked", 12).writes("other", "ready"), "runs-last 13 checked"},
+		{"both runs enter a case", start().writes("checked", "ready").within(), start().returns("checked", 16).within(), "skips 17 checked if at16"},
+		{"no run passes", nil, start().returns("checked", 12).writes("other", "ready"), "runs-last 13 checked if at12"},
 		{"no reconcile concerns the check", nil, (&scriptedRun{t: t}).writes("other", "new").writes("third", "new"), "0"},
 	} {
 		failure := cause.TracedFailure{Run: result(c.failing, false)}
@@ -114,7 +127,7 @@ func TestTheMarkIsInTheReconcileOfTheCheckedObject(t *testing.T) {
 			}
 		}
 		m := cause.Diagnose(failure).Mark
-		if got := strings.TrimSpace(fmt.Sprintln(m.Act, m.Line, m.Key)); got != c.want {
+		if got := strings.TrimSpace(fmt.Sprintln(m.Act, m.Line, m.Key, m.Condition)); got != c.want {
 			t.Errorf("%s: expected the mark %q, found %q", c.name, c.want, got)
 		}
 	}

@@ -267,7 +267,8 @@ func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 	}
 	d := Diagnosis{Mistake: Mistake{ids.Skips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
 	if at := q.program.departure(reconcile, stack); at != nil {
-		d.Mistake, d.Mark = at.mistake(), at.mark(Skips)
+		d.Mistake = at.mistake()
+		d.Mark = at.narrowed(reconcile, pathInPassing(q.inquiry, omitted)).mark(Skips)
 		if !isReturn(at.at) {
 			d.nameWrite(stack, site, at.at)
 		}
@@ -277,6 +278,18 @@ func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 		d.Mark.Failed = requestName(failed)
 	}
 	return d
+}
+
+// pathInPassing returns the path of the reconcile that makes a write in the passing run, or nil.
+func pathInPassing(q *inquiry, write *engine.Step) []visit {
+	if q.Passing == nil {
+		return nil
+	}
+	i := stepOf(q.Passing.Trace.Steps, write.Point)
+	if i < 0 {
+		return nil
+	}
+	return q.program.reconcileOf(q.Passing.Trace, i)
 }
 
 // nameWrite adds the site of a write to the mistake of a block that is skipped, because a block may hold several writes.
