@@ -115,6 +115,16 @@ func TestEachPlaceFailsOnceAtItsLastRequest(t *testing.T) {
 	expectSchedules(t, best(writes), "ctl: patch Vpc a #1 fails")
 }
 
+func TestACallWithoutHTTPFailsByAReset(t *testing.T) {
+	call := &engine.Step{Point: engine.Point{Process: "ctl", Verb: engine.VerbCall, Kind: "ovsdb", Detail: "transact", N: 1}, At: tick}
+	if got := failing(call).Effect; got != fault.Reset(true) {
+		t.Errorf("expected a reset, found %v", got)
+	}
+	if call.Raised = call.At; canFail(call) {
+		t.Error("expected that a call which takes no time cannot fail")
+	}
+}
+
 func TestOnlyAllowedStepsGetFaults(t *testing.T) {
 	r := deletedThenEdited().reference()
 	r.MayFault = func(s *engine.Step) bool { return s.At > 31*time.Second }

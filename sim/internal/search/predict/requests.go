@@ -42,11 +42,15 @@ func isRead(s *engine.Step) bool {
 }
 
 // canFail is false for a call that is answered from the client's own memory, or that returns no error.
-func canFail(s *engine.Step) bool {
-	moment := fault.Moment{Point: s.Point, Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised}
-	return slices.ContainsFunc(moment.Try(), func(t fault.Trial) bool { return t.Fault == failing(s) })
-}
+func canFail(s *engine.Step) bool { return failing(s).Effect != nil }
 
+// failing returns the fault that rejects the request of a step. A call that does not use HTTP has no status, so its connection breaks.
 func failing(s *engine.Step) engine.Fault {
-	return engine.Fault{Point: s.Point.String(), Effect: fault.Status(http.StatusInternalServerError)}
+	possible := fault.Moment{Point: s.Point, Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised}.Try()
+	for _, effect := range []engine.Effect{fault.Status(http.StatusInternalServerError), fault.Reset(true)} {
+		if i := slices.IndexFunc(possible, func(t fault.Trial) bool { return t.Effect == effect }); i >= 0 {
+			return possible[i].Fault
+		}
+	}
+	return engine.Fault{}
 }
