@@ -36,6 +36,12 @@ func (a *Analyzer) Compare(failing *run.Result) (d Divergence, ok bool) {
 	return focused(a, failing, a.FirstFailed(failing), d, ok)
 }
 
+// DiffersInWrites is like the result ok of Compare, whichever objects the failed check reads. An ID must not depend on those.
+func DiffersInWrites(a *Analyzer, failing *run.Result) bool {
+	_, differs := a.compareWrites(failing, allWrites)
+	return differs
+}
+
 func allWrites(ours, _ []write) []write { return ours }
 
 // compareWrites is like Compare for the writes of all objects. IDs come from its result. suspects selects the writes of one run that the other may lack.

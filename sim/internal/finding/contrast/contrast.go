@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
@@ -60,7 +61,7 @@ func mostSimilar(failing *run.Result, runs []*run.Result, name string) (best *ru
 	most := -1
 	for _, r := range runs {
 		hasCheck := slices.ContainsFunc(r.Checks, func(c check.Result) bool { return c.Name == name })
-		if r.Status != run.Judged || r.Red() || !hasCheck {
+		if r.Status != run.Judged || r.Red() || !hasCheck || !hasSameFaults(failing, r) {
 			continue
 		}
 		if n := sharedSteps(failing.Trace.Steps, r.Trace.Steps); n > most {
@@ -69,6 +70,13 @@ func mostSimilar(failing *run.Result, runs []*run.Result, name string) (best *ru
 		}
 	}
 	return best
+}
+
+// hasSameFaults reports whether the scenario gives the variants of two runs the same faults. Otherwise a fault may part the runs, and not their code.
+func hasSameFaults(a, b *run.Result) bool {
+	return !slices.ContainsFunc(a.Scenario.Schedule, func(f scenario.Fault) bool {
+		return slices.Contains(f.Variants, a.Variant) != slices.Contains(f.Variants, b.Variant)
+	})
 }
 
 func sharedSteps(a, b []engine.Step) (n int) {

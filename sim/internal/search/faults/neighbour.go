@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
@@ -29,7 +30,7 @@ func (p *Player) neighbour(failing *run.Result, schedule fault.Schedule) *Player
 		other := *p
 		other.setReference(r, less)
 		same := commonHead(failing.Trace.Steps, r.Trace.Steps)
-		if _, ok := other.analyzer.Compare(failing); ok && same >= longest {
+		if cause.DiffersInWrites(other.analyzer, failing) && same >= longest {
 			nearest, longest = &other, same
 		}
 	}

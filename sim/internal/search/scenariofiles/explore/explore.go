@@ -237,7 +237,7 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 	if err != nil {
 		return err
 	}
-	result.saveMemory(start, o.Memory)
+	saveMemory(result, start, o.Memory)
 	if r.IsRedAsWritten {
 		text := r.Scenario + " was not searched, because it fails without any added fault: correct the code or the scenario first"
 		result.Sections = append(result.Sections, render.Section{Label: render.LabelNotRun, Text: text})

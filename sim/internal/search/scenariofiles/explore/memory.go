@@ -28,24 +28,24 @@ func (s *Session) openMemory(start *Seed, result *SessionResult) *tried.Scenario
 	code := fmt.Appendln(nil, version, inputs, start.programs(), s.Bound, s.AwaitsRetries, s.Selection.Trees.Flags())
 	memory, discarded := tried.OpenScenario(tried.FolderOf(filepath.Join(root, diskcache.Searches), name), fmt.Sprintf("%x", sha256.Sum256(code)))
 	if discarded != nil {
-		result.sayOfMemory(start, fmt.Sprintf("a damaged memory of earlier searches was discarded, which costs only time: %v", discarded[0]))
+		sayOfMemory(result, start, fmt.Sprintf("a damaged memory of earlier searches was discarded, which costs only time: %v", discarded[0]))
 	}
 	if len(memory.Passed) > 0 {
-		result.sayOfMemory(start, fmt.Sprintf("this search continues where %s had passed", render.Plural(len(memory.Passed), "schedule")))
+		sayOfMemory(result, start, fmt.Sprintf("this search continues where %s had passed", render.Plural(len(memory.Passed), "schedule")))
 	}
 	return memory
 }
 
 // saveMemory stores a result of openMemory.
-func (r *SessionResult) saveMemory(start *Seed, memory *tried.ScenarioMemory) {
+func saveMemory(r *SessionResult, start *Seed, memory *tried.ScenarioMemory) {
 	if memory == nil {
 		return
 	}
 	if err := memory.Save(); err != nil {
-		r.sayOfMemory(start, fmt.Sprintf("the next search cannot continue this one, because the cache cannot be written: %v", err))
+		sayOfMemory(r, start, fmt.Sprintf("the next search cannot continue this one, because the cache cannot be written: %v", err))
 	}
 }
 
-func (r *SessionResult) sayOfMemory(start *Seed, text string) {
+func sayOfMemory(r *SessionResult, start *Seed, text string) {
 	r.Sections = append(r.Sections, render.Section{Label: "memory", Text: start.Scenario.Metadata.Name + ": " + text})
 }

@@ -195,7 +195,7 @@ func (t *ScenarioTest) search(s *run.LoadedScenario, source scenario.Source) (ve
 	q := &faults.Query{
 		Setting:  faults.Setting{Scenario: s, Variant: checkout.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},
 		Simulate: simulate.Programs(t.T),
-		Options:  faults.Options{Budget: t.Budget, First: true, Predicts: true, Fixtures: fixtures.FS},
+		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
 		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {
 			return Self(append([]string{TestCommand, "--worker", s.Pos.File, "--"}, t.Argv...)...)
 		}},

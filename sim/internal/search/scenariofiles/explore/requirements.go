@@ -39,7 +39,7 @@ func (r *SessionResult) RequireTested(reasons []string) {
 // merged report can tell.
 func (r *SessionResult) RequireReached() {
 	for _, report := range r.Reports {
-		if len(report.Shards) == report.Of {
+		if len(report.Shards) == report.Of && !report.IsRedAsWritten {
 			r.RequireTested(neverReached(report))
 		}
 	}

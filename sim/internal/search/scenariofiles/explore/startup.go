@@ -19,7 +19,7 @@ import (
 // program that has started, so a fault that only slows the first start down would give a false alarm.
 func (s *Session) OptionsFor(start *Seed) faults.Options {
 	o := s.Options
-	o.Predicts = true
+	o.Predicts = o.Budget == Unlimited // a baseline takes a finding for fixed if the same budget no longer shows it
 	if from := start.searchFrom(); from > 0 {
 		o.Windows = []faults.Window{{From: from}}
 	}

@@ -53,3 +53,13 @@ func TestASearchInTheCheckoutOfAPackSparesTheStart(t *testing.T) {
 		t.Errorf("want faults in the whole run of another tree, got %v", got)
 	}
 }
+
+// A baseline relies on a budget to run the same schedules as when it was written.
+func TestOnlyASearchWithoutABudgetPredicts(t *testing.T) {
+	for budget, want := range map[int]bool{20: false, Unlimited: true} {
+		s := &Session{Options: faults.Options{Budget: budget}}
+		if got := s.OptionsFor(&Seed{}).Predicts; got != want {
+			t.Errorf("budget %d: expected %v, found %v", budget, want, got)
+		}
+	}
+}
