@@ -3,6 +3,7 @@ package racegate
 import (
 	"context"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -91,6 +93,8 @@ func (c *change) reaches(file, dir string, linked []string, named source.PathEle
 		return folder == dir
 	case isGo && slices.Contains(linked, folder):
 		return len(c.lines[file]) > 0 || isVendored(file)
+	case isGo && hasVendoredCopy(folder, linked): // git may ignore that copy
+		return len(c.lines[file]) > 0
 	case isGo: // a test may compile a program
 		return isBelow(file, filepath.Join(dir, "testdata"))
 	case slices.Contains(settingsFiles, filepath.Base(file)):
@@ -98,6 +102,26 @@ func (c *change) reaches(file, dir string, linked []string, named source.PathEle
 	}
 	mayBeEmbedded := slices.ContainsFunc(linked, func(other string) bool { return isBelow(file, other) })
 	return mayBeEmbedded || named.LeadTo(dir, file)
+}
+
+// hasVendoredCopy reports whether a suite links the package in a folder through a copy below vendor.
+func hasVendoredCopy(folder string, linked []string) bool {
+	module := suite.ModuleOf(folder)
+	copied := "/vendor/" + path.Join(module.Path, relative(module.Dir, folder))
+	return slices.ContainsFunc(linked, func(other string) bool { return strings.HasSuffix(filepath.ToSlash(other), copied) })
+}
+
+// generatedFrom returns a Go file that git ignores and that lies beside one of some changed data files, such as a template, or "".
+// The base gets the working tree's version of such a file. It must be called before the base is built.
+func (c *change) generatedFrom(files []string) string {
+	for _, file := range slices.DeleteFunc(slices.Clone(files), isGoFile) {
+		for _, code := range source.Package(filepath.Dir(file)) {
+			if !slices.Contains(c.files, code) && !userfile.Exists(c.placeIn(c.base, code)) {
+				return userfile.Relative(code)
+			}
+		}
+	}
+	return ""
 }
 
 // ownFolders returns those of some folders that are in the repository. The import "C" has no folder.

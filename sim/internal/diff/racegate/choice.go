@@ -28,9 +28,15 @@ type choice struct {
 	// reason says which tests those are.
 	reason string
 	lines  []races.ChangedLines
-	edits  specs.TestEdits
-	// undone is the result of filesToUndo.
-	undone []string
+	suiteChange
+}
+
+// A suiteChange is what the comparison with the base needs to know about the change of one suite.
+type suiteChange struct {
+	edits specs.TestEdits
+	// undone is the result of filesToUndo, and generated that of generatedFrom.
+	undone    []string
+	generated string
 }
 
 // choose decides which tests of a suite reach the change.
@@ -52,7 +58,9 @@ func (g *gate) choose(ctx context.Context, s *suite.BuiltSuite) (choice, error) 
 	if err != nil {
 		return choice{}, err
 	}
-	c := choice{edits: specs.CompareTests(testFilesIn(g.change.folderOnBase(dir)), testFilesIn(dir))}
+	var c choice
+	c.edits = specs.CompareTests(testFilesIn(g.change.folderOnBase(dir)), testFilesIn(dir))
+	c.generated = g.change.generatedFrom(files)
 	c.lines = g.change.linesIn(module, files, dir, c.edits)
 	linked := g.change.ownFolders(listed.Linked)
 	c.undone = inPlaceBuild{change: g.change, dir: dir, module: module, reaching: files, linked: listed.Linked}.filesToUndo()
@@ -114,7 +122,7 @@ func (g *gate) chooseByRun(ctx context.Context, s *suite.BuiltSuite, c choice, f
 		return c.ofAll(s, "a test fails or is slow without faults"), nil
 	}
 	if f := firstUnentered(functions, r); f != nil {
-		return c.ofAll(s, "none runs "+f.Name+" without faults"), nil
+		return c.ofAll(s, "none runs the changed function "+f.Name+" without faults"), nil
 	}
 	chosen := selectTests(r, s.Module, c.edits, functions)
 	switch {

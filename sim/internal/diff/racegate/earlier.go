@@ -35,13 +35,40 @@ func (e *earlierSuite) close() {
 	}
 }
 
-// buildBase builds the base's own version of the suite. The compiler's messages go to the user.
+// buildBase builds the base's own version of the suite. If that fails in place, the build in the copy tells the user why, because
+// the compiler would name the files of the overlay.
 func (j *suiteJudge) buildBase(ctx context.Context) *earlierSuite {
 	e := &earlierSuite{}
-	if dir := j.change.folderOnBase(userfile.RealPath(j.head.Dir)); dir != "" {
-		e.unusable = j.build(ctx, e, j.change.base, dir, j.options.Streams)
+	dir := j.change.folderOnBase(userfile.RealPath(j.head.Dir))
+	if dir == "" {
+		return e
 	}
+	files := j.change.base
+	if overlay := j.overlayFor(ctx, files, dir); overlay != nil && j.build(ctx, e, earlierBuild{files, dir, overlay, silent}) == nil {
+		return e
+	}
+	e.unusable = j.build(ctx, e, earlierBuild{files: files, dir: dir, streams: j.options.Streams})
 	return e
+}
+
+// An earlierBuild says how to build the package in the folder dir of a copy.
+type earlierBuild struct {
+	files *revision.Copy
+	dir   string
+	// overlay, if not nil, builds the package in the working tree.
+	overlay map[string][]byte
+	streams console.Streams
+}
+
+var silent = console.Streams{Stdout: io.Discard, Stderr: io.Discard}
+
+// overlayFor returns earlierBuild.overlay.
+func (j *suiteJudge) overlayFor(ctx context.Context, files *revision.Copy, dir string) map[string][]byte {
+	hasMoved := dir != files.Path(j.head.Dir)
+	if len(j.undone) == 0 || hasMoved || !launch.CanReplaceFiles(ctx, j.head, j.options.Options) {
+		return nil
+	}
+	return j.change.overlayOf(files, j.undone)
 }
 
 // buildOldCode builds the tests of the working tree with the base's code. They often need the new code, so a failure is silent.
@@ -52,7 +79,8 @@ func (j *suiteJudge) buildOldCode(ctx context.Context) *earlierSuite {
 	}
 	e := &earlierSuite{releases: []func(){files.Remove}}
 	if e.unusable = j.copyTests(ctx, files); e.unusable == nil {
-		e.unusable = j.build(ctx, e, files, files.Path(j.head.Dir), console.Streams{Stdout: io.Discard, Stderr: io.Discard})
+		dir := files.Path(j.head.Dir)
+		e.unusable = j.build(ctx, e, earlierBuild{files, dir, j.overlayFor(ctx, files, dir), silent})
 	}
 	return e
 }
@@ -88,19 +116,20 @@ func copyOrRemove(from, to string) error {
 	return errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, text, 0o755))
 }
 
-// build sets e.suite to the package in dir of a copy.
-func (j *suiteJudge) build(ctx context.Context, e *earlierSuite, files *revision.Copy, dir string, streams console.Streams) error {
+// build sets e.suite.
+func (j *suiteJudge) build(ctx context.Context, e *earlierSuite, b earlierBuild) error {
+	files := b.files
+	dir := b.dir
 	if err := files.PrepareForTests(ctx); err != nil {
 		return err
 	}
 	o := j.options.Options
-	o.Streams = streams
+	o.Streams = b.streams
 	o.Env = revision.WithoutRepository(o.Env)
 	variant := launch.SuiteVariant{Dir: dir}
-	overlay := j.change.overlayOf(files, j.undone)
-	isInPlace := len(overlay) > 0 && dir == files.Path(j.head.Dir) && launch.CanReplaceFiles(ctx, j.head, o)
+	isInPlace := b.overlay != nil
 	if isInPlace {
-		variant = launch.SuiteVariant{Dir: userfile.RealPath(j.head.Dir), Files: overlay}
+		variant = launch.SuiteVariant{Dir: userfile.RealPath(j.head.Dir), Files: b.overlay}
 	}
 	built, release, err := launch.BuildVariant(ctx, j.head, variant, o)
 	if err != nil {

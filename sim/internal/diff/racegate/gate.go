@@ -103,7 +103,7 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 		}
 		collector := built.Collectors[i]
 		collector.NoteChange(choices[i].reason)
-		j := &suiteJudge{gate: g, head: built.Suites[i], edits: choices[i].edits, undone: choices[i].undone, report: report, isAccepted: collector.Accepts, note: collector.NoteChange}
+		j := &suiteJudge{gate: g, head: built.Suites[i], suiteChange: choices[i].suiteChange, report: report, isAccepted: collector.Accepts, note: collector.NoteChange}
 		origins, err := j.judge(ctx)
 		if err != nil {
 			return nil, err

@@ -38,13 +38,15 @@ func (b inPlaceBuild) filesToUndo() []string {
 
 func isDependencyFile(file string) bool { return slices.Contains(dependencyFiles, filepath.Base(file)) }
 
+// changesLibraries includes a vendor folder that git ignores, because its content belongs to the working tree.
 func (b inPlaceBuild) changesLibraries() bool {
 	own := b.ownFolders(b.linked)
 	choosesLibraries := func(file string) bool {
 		isAbove := func(folder string) bool { return isBelow(folder, filepath.Dir(file)) }
 		return isDependencyFile(file) && slices.ContainsFunc(own, isAbove)
 	}
-	return slices.ContainsFunc(b.files, choosesLibraries) || slices.ContainsFunc(b.reaching, isVendored)
+	isOnlyInWorkingTree := func(folder string) bool { return isVendored(folder) && !userfile.Exists(b.placeIn(b.base, folder)) }
+	return slices.ContainsFunc(b.files, choosesLibraries) || slices.ContainsFunc(b.reaching, isVendored) || slices.ContainsFunc(own, isOnlyInWorkingTree)
 }
 
 // escapesOverlay reports changed code that is seen under another path: the compiler opens a linked folder by the name of the link,

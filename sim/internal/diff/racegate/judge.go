@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
@@ -22,10 +21,8 @@ type suiteJudge struct {
 	*gate
 	// head is the suite of the working tree, with the user's own filters.
 	head   *suite.BuiltSuite
-	edits  specs.TestEdits
 	report *races.SuiteReport
-	// undone is the result of filesToUndo.
-	undone []string
+	suiteChange
 	// base is the base as it is, and oldCode the base with the tests of the working tree. Each is nil until a race needs it.
 	base, oldCode *earlierSuite
 	// isAccepted reports whether a race is known without the base.
@@ -99,6 +96,9 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 		return findings.RaceOrigin{}, err
 	case onBase.presence == unknown:
 		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: fmt.Sprintf("on %s, %s", name, onBase.evidence)}, nil
+	case onBase.presence == present && j.generated != "":
+		evidence := fmt.Sprintf("%s has it too, but is built with %s, which git ignores and the change may have generated: commit that file", name, j.generated)
+		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: evidence}, nil
 	case onBase.presence == present:
 		return findings.RaceOrigin{Kind: findings.Inherited, Evidence: fmt.Sprintf("%s has it too", name)}, nil
 	}

@@ -158,6 +158,8 @@ func sightingOfSearch(report *races.SuiteReport, pair racePair, test string) sig
 		return sighting{presence: unknown, evidence: "its test fails at the same line, and the time has ended before the analysis"}
 	case report.Rounds <= report.Stuck && findings.HasTrials(report):
 		return sighting{presence: unknown, evidence: "no schedule of a search of its test has finished"}
+	case report.Rounds == 0:
+		return sighting{presence: absent, evidence: "its schedule does not show it, and its test has nothing that a search could vary"}
 	}
 	return sighting{presence: absent, evidence: fmt.Sprintf("its schedule, similar ones and a search of its test with %s do not show it", render.Plural(report.Rounds, "schedule"))}
 }

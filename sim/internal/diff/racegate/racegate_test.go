@@ -23,6 +23,7 @@ import (
 func TestWhichFilesReachASuite(t *testing.T) {
 	root := userfile.RealPath(testfiles.New(t, map[string]string{
 		"op/controller/suite_test.go": "package c\nimport \"example.com/op/docs\"\nvar crds, verbs = filepath.Join(\"..\", \"config\", \"crd\"), \"*\"\n",
+		"lib/go.mod":                  "module lib\n",
 		"op/api/types.go":             "package api\nconst chart = \"../../chart*/values.yaml\"\n",
 	}))
 	in := func(name string) string { return filepath.Join(root, name) }
@@ -36,6 +37,7 @@ func TestWhichFilesReachASuite(t *testing.T) {
 		"op/cmd/main.go":                false,
 		"op/controller/a_test.go":       true,
 		"op/controller/testdata/a/a.go": true,
+		"lib/lib.go":                    true,
 		"op/vendor/lib/lib.go":          true,
 		"op/config/crd/pass.yaml":       true,
 		"charts/values.yaml":            true,
@@ -46,7 +48,7 @@ func TestWhichFilesReachASuite(t *testing.T) {
 		"op/docs/index.md":              false,
 		"README.md":                     false,
 	} {
-		c := &change{repository: &revision.Repository{Root: root}, files: []string{in(name)}, lines: revision.Lines{in("op/api/types.go"): edited, in("op/cmd/main.go"): edited}}
+		c := &change{repository: &revision.Repository{Root: root}, files: []string{in(name)}, lines: revision.Lines{in("op/api/types.go"): edited, in("op/cmd/main.go"): edited, in("lib/lib.go"): edited}}
 		if got := len(c.filesReaching(listed, []string{"CRDS=../extra"})) > 0; got != want {
 			t.Errorf("%s: expected %v, found %v", name, want, got)
 		}
@@ -193,9 +195,10 @@ func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
 
 func TestWhenTheBaseSharesTheCompiledPackages(t *testing.T) {
 	root := userfile.RealPath(testfiles.New(t, map[string]string{
-		"base/op/api/was.go":   "package api\nvar _, file, _, _ = runtime.Caller(0)\n",
-		"op/plain/a_test.go":   "package plain\n",
-		"op/locates/a_test.go": "package locates\nvar _, file, _, _ = runtime.Caller(0)\n",
+		"base/op/vendor/lib/a.go": "package lib\n",
+		"base/op/api/was.go":      "package api\nvar _, file, _, _ = runtime.Caller(0)\n",
+		"op/plain/a_test.go":      "package plain\n",
+		"op/locates/a_test.go":    "package locates\nvar _, file, _, _ = runtime.Caller(0)\n",
 	}))
 	in := func(names string) (paths []string) {
 		for name := range strings.FieldsSeq(names) {
@@ -217,6 +220,7 @@ func TestWhenTheBaseSharesTheCompiledPackages(t *testing.T) {
 		"a removed library":       {"op/plain", "op/api/a.go", "op/vendor/modules.txt", ""},
 		"an edited library":       {"op/plain", "op/vendor/lib/a.go", "", ""},
 		"code outside the module": {"op/plain", "shared/a.go", "", ""},
+		"an ignored library":      {"op/vendor/ignored", "op/api/a.go", "", ""},
 		"a link to a folder":      {"op/link", "op/api/a.go", "", ""},
 	} {
 		changed := &change{repository: &revision.Repository{Root: root}, base: &revision.Copy{Dir: in("base")[0]}, files: in(c.reaching + " " + c.others)}

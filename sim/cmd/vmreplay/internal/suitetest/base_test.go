@@ -234,6 +234,13 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c.edit("store/store.go", "func (s *Store) Now", "func (s *Store) Added() {}\n\nfunc (s *Store) Now")
 		c.gate(exitFailed, `^1\. "TestNow" fails`, `it is new: on main`)
 	})
+	t.Run("generated code that git ignores", func(t *testing.T) {
+		c := storeRepository(t)
+		write(t, c.module(), map[string]string{".gitignore": "zz_*.go\n", "store/zz_made.go": "package store\n", "store/made.tmpl": "one"})
+		c.commit()
+		c.edit("store/made.tmpl", "one", "other")
+		c.gate(exitInconclusive, `may or may not be new`, `store/zz_made.go, which git ignores`)
+	})
 	t.Run("a broken test", func(t *testing.T) {
 		c := storeRepository(t)
 		c.edit("store/store_test.go", "s.Count() != 1", "s.Count() != 2")
@@ -248,7 +255,7 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c.edit("store/store.go", "go s.add(name)", "go s.add(missing)")
 		c.commit()
 		c.edit("store/store.go", "missing", "name")
-		c.gate(exitInconclusive, `undefined: missing`, `may or may not be new: on main`, `^done no verdict`)
+		c.gate(exitInconclusive, `store/store.go:\d+:\d+: undefined: missing`, `may or may not be new: on main`, `^done no verdict`)
 	})
 	t.Run("bad input", func(t *testing.T) {
 		c := storeRepository(t)
