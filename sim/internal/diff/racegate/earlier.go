@@ -25,6 +25,9 @@ type earlierSuite struct {
 	releases []func()
 }
 
+// canAnswer is also true for a base that lacks the suite, because that base has none of its failures.
+func (e *earlierSuite) canAnswer() bool { return e.unusable == nil }
+
 // close does nothing for nil.
 func (e *earlierSuite) close() {
 	if e == nil {

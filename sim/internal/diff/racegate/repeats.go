@@ -37,7 +37,7 @@ func newRepeatJudge(j *suiteJudge) repeatJudge {
 // of splitOffFlakes goes first, and the change has no verdict until the base has had all of it.
 func (j repeatJudge) judgeRepeats(ctx context.Context) error {
 	repeats := repeatsIn(j.suite.report)
-	if len(repeats) == 0 || j.failsChange() || j.suite.baseSuite(ctx).unusable != nil {
+	if len(repeats) == 0 || j.failsChange() || !j.suite.baseSuite(ctx).canAnswer() {
 		return nil
 	}
 	flakes, others := splitOffFlakes(repeats, j.suite.edits)
