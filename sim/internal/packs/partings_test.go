@@ -1,4 +1,4 @@
-package replay
+package packs_test
 
 import (
 	"io"
@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 )
 
 func casesOf(t *testing.T, scenario, variant string) []scenariofiles.PlannedRun {
@@ -37,7 +38,7 @@ func TestPartingsOfBuiltInScenarios(t *testing.T) {
 		{"ovn/retries-a-deleted-migration", "none", ""}, // no write differs
 	} {
 		t.Run(c.scenario, func(t *testing.T) {
-			runner := &PlanRunner{T: t, Seed: 1, Jobs: 2}
+			runner := &replay.PlanRunner{T: t, Seed: 1, Jobs: 2}
 			var among report.Result
 			for _, run := range runner.Run(casesOf(t, c.scenario, scenariofiles.All)) {
 				if run.Green() && run.Parting != nil {
