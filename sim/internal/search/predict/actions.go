@@ -62,7 +62,7 @@ func (r *FaultFreeRun) movedActions() (all []trial) {
 	slices.SortStableFunc(pairs, func(a, b actionPair) int { return b.second.index - a.second.index })
 	for _, pair := range pairs {
 		trials := slices.Concat(r.overtaken(pair), r.interrupted(pair))
-		all = append(all, slices.DeleteFunc(trials, func(t trial) bool { return !keepsOrder(pair.first, t.Schedule[0].Delay, actions) })...)
+		all = append(all, slices.DeleteFunc(trials, func(t trial) bool { return !keepsOrder(pair, t.Schedule[0].Delay, actions) })...)
 	}
 	return all
 }
@@ -80,11 +80,14 @@ func (r *FaultFreeRun) userActions() (all []*userAction) {
 	return all
 }
 
-// keepsOrder reports whether a delay is one, and leaves an action before the next on the same object. To delete an object before it
-// is created would be another scenario.
-func keepsOrder(moved *userAction, delay time.Duration, actions []*userAction) bool {
+// keepsOrder reports whether a delay of a pair's first action is one, and passes at most the second, on another object. Any other
+// order would be another scenario, such as one that deletes an object before its creation, and the checks may not hold there.
+func keepsOrder(pair actionPair, delay time.Duration, actions []*userAction) bool {
+	moved := pair.first
 	return delay > 0 && !slices.ContainsFunc(actions, func(next *userAction) bool {
-		return next.index > moved.index && objectOf(next.Step) == objectOf(moved.Step) && next.At <= moved.At+delay
+		isPassed := next.index > moved.index && next.At <= moved.At+delay
+		mayBePassed := next == pair.second && objectOf(next.Step) != objectOf(moved.Step)
+		return isPassed && !mayBePassed
 	})
 }
 

@@ -91,10 +91,12 @@ func TestAnActionMovesNextToTheWriteThatItRacesWith(t *testing.T) {
 		"user: delete Subnet a #1 994ms")
 }
 
-func TestAnActionStaysBeforeTheNextOnItsObject(t *testing.T) {
-	r := deletedThenEdited()
-	r.Steps = slices.Insert(r.Steps, 4, engine.Step{Point: engine.Point{Process: engine.User, Verb: "apply", Kind: "Subnet", Object: "a", N: 1}, At: 30500 * time.Millisecond})
-	expectSchedules(t, best(r.reference().movedActions()))
+func TestAnActionPassesNoThirdOne(t *testing.T) {
+	for _, kind := range []string{"Subnet", "Node"} {
+		r := deletedThenEdited()
+		r.Steps = slices.Insert(r.Steps, 4, engine.Step{Point: engine.Point{Process: engine.User, Verb: "apply", Kind: kind, Object: "a", N: 1}, At: 30500 * time.Millisecond})
+		expectSchedules(t, best(r.reference().movedActions()))
+	}
 }
 
 // Only a reconcile that the event does not start can read the cache without it.
