@@ -34,6 +34,7 @@ timeline:
           kubevirt.io/created-by: vmi-1
           kubevirt.io/migrationJobUID: migration-1
           vm.kubevirt.io/name: vm
+        annotations: {kubevirt.io/migrationJobName: migration}
       spec:
         nodeName: node-b
         restartPolicy: Never

@@ -15,9 +15,7 @@ func fixedBy(pullRequest int, commit string, releases ...string) *operator.Upstr
 	return &operator.UpstreamFix{PullRequest: fmt.Sprint("kubeovn/kube-ovn#", pullRequest), Commit: commit, Releases: releases}
 }
 
-// Two scenarios are left out, because they stay red with the fixes that are meant for their bugs. With #7415, the retry in
-// target-pod-not-created comes 30 s after the deadline. With #7768, the port of port-lost-without-machine is still deleted.
-// database-away is left out too, because its check stays-up also fails if NetworkPolicies are switched off.
+// database-away is left out, because it has not run without its fix.
 var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []operator.ProductBug{{
 	Effect: "A live migration hangs if the node of its target pod, or of the VM, is not known at the first attempt.",
 	Fix:    fixedBy(6834, "a229dec3d", "v1.15.14", "v1.16.3", "v1.17.0"),
@@ -31,14 +29,24 @@ var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []o
 	Fails: failing{
 		"pod-informer-behind": {"set-up", "succeeds"}, "dead-lock-until-the-time-out": {"succeeds"},
 		"hotplug-move": {"set-up", "succeeds"}, "hotplug-target-bound-late": {"target-runs"}, "migration-state-missing": {"set-up"},
-		"phase-leaves-scheduling": {"set-up"},
+		"phase-leaves-scheduling": {"set-up"}, "vm-as-shipped": {"set-up", "succeeds", "empties-the-node"},
 	},
 }, {
-	Effect: "A VM's port gets the wrong nodes if a migration fails early, if an old launcher pod is deleted, or if the controller restarts.",
+	Effect: "A VM's port keeps the target node if a migration fails early.",
+	Fix:    fixedBy(7415, "16b24d03f", "v1.16.8", "v1.17.0"),
+	Fails: failing{
+		"target-pod-fails-in-scheduling": {"port-is-left-to-the-machine"}, "ended-migrations-in-an-old-cache": {"port-is-left-to-the-machine"},
+	},
+}, {
+	Effect: "A live migration hangs if its target pod is created late. With #7415 alone, it waits for a retry.",
+	Fix:    fixedBy(7420, "da36be358", "v1.16.9", "v1.17.0"),
+	Fails:  failing{"target-pod-not-created": {"set-up"}},
+}, {
+	Effect: "A VM's port gets the wrong nodes if an old launcher pod is deleted, or if the controller restarts.",
 	Fix:    fixedBy(7420, "da36be358", "v1.16.9", "v1.17.0"),
 	Fails: failing{
 		"older-pod-deleted": {"succeeds", "options-stay"}, "finished-migration-replayed-last": {"options-hold", "options-stay"},
-		"target-pod-fails-in-scheduling": {"port-is-left-to-the-machine"}, "ended-migrations-in-an-old-cache": {"port-is-left-to-the-machine"},
+		"restart-in-scheduling": {"succeeds", "port-follows"},
 	},
 }, {
 	Effect: "A migrated VM's port leaves all its port groups when the finished source pod is deleted.",
@@ -100,6 +108,10 @@ var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []o
 	Effect: "A running VM loses its port if a relist shows that an old launcher pod was deleted.",
 	Cause:  "`handleDeletePod` keeps the port only for a pod with a deletionTimestamp.",
 	Fails:  failing{"port-lost-after-new-list": {"port-stays"}},
+}, {
+	Effect: "If a VirtualMachine is deleted and its VMI keeps running, the VMI loses its port.",
+	Cause:  "`handleDeleteVM` does not look for the VMI.",
+	Fails:  failing{"port-lost-without-machine": {"port-stays"}},
 }, {
 	Effect: "After a cancelled migration, the VM's port stays in the port group of the target node, which selects where its traffic leaves the cluster.",
 	Cause:  "`handleDeletePod` does not move the port back.",
