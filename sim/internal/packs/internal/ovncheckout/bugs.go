@@ -15,7 +15,6 @@ func fixedBy(pullRequest int, commit string, releases ...string) *operator.Upstr
 	return &operator.UpstreamFix{PullRequest: fmt.Sprint("kubeovn/kube-ovn#", pullRequest), Commit: commit, Releases: releases}
 }
 
-// database-away is left out, because it has not run without its fix.
 var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []operator.ProductBug{{
 	Effect: "A live migration hangs if the node of its target pod, or of the VM, is not known at the first attempt.",
 	Fix:    fixedBy(6834, "a229dec3d", "v1.15.14", "v1.16.3", "v1.17.0"),
@@ -29,7 +28,7 @@ var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []o
 	Fails: failing{
 		"pod-informer-behind": {"set-up", "succeeds"}, "dead-lock-until-the-time-out": {"succeeds"},
 		"hotplug-move": {"set-up", "succeeds"}, "hotplug-target-bound-late": {"target-runs"}, "migration-state-missing": {"set-up"},
-		"phase-leaves-scheduling": {"set-up"}, "vm-as-shipped": {"set-up", "succeeds", "empties-the-node"},
+		"phase-leaves-scheduling": {"set-up"}, "vm-as-shipped": {"set-up", "succeeds", "empties-the-node", "converges"},
 	},
 }, {
 	Effect: "A VM's port keeps the target node if a migration fails early.",
@@ -60,6 +59,10 @@ var knownBugs = operator.KnownBugs{AsOf: "886511888 (2 January 2027)", Bugs: []o
 	Effect: "A new cluster never gets its join switch if the cache of VPCs is late.",
 	Fix:    fixedBy(6650, "6435556fa", "v1.15.24", "v1.16.3", "v1.17.0"),
 	Fails:  failing{"first-start": {"comes-up"}},
+}, {
+	Effect: "The controller exits if the OVN databases are away for two minutes, as during a rotation of their certificates.",
+	Fix:    fixedBy(7299, "e8179f7e1", "v1.15.24", "v1.16.3", "v1.17.0"),
+	Fails:  failing{"database-away": {"stays-up"}},
 }, {
 	Effect: "The chassis of a VPC's BFD port do not follow the nodes that are labelled, join or leave.",
 	Fix:    fixedBy(6891, "69bf350e7", "v1.15.15", "v1.16.3", "v1.17.0"),

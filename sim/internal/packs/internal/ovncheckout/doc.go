@@ -25,8 +25,8 @@
 // # Upstream fixes
 //
 // bugs.go names the upstream fix that a scenario guards. state-of-the-previous-migration also guards 0ae88bbf6. If 1533681d7
-// has a fix, its scenarios pass there, and fail without it. The exception is database-away, which has not run without its
-// fix; it fails at 1533681d7 if the outage lasts 170 s instead of two minutes.
+// has a fix, its scenarios pass there, and fail without it. database-away also fails there if the outage lasts 170 s instead
+// of two minutes.
 //
 // # Addresses of pods
 //
