@@ -154,6 +154,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   cp "$checkout/go.sum" .
   add_replaytest
   write_example
+  cp -r testdata unseen # in some orders of the specs, the other one would replay the saved finding
   cat - <(page_block docs/guides/go-test.md 'It(') <(echo "})") >suite_test.go <<'END'
 package widgets
 
@@ -181,7 +182,7 @@ var _ = BeforeSuite(func() {
 func start(ctx context.Context, env *replaytest.Env) error { return Start(ctx, env.Transport()) }
 
 var _ = Describe("Widgets that no controller sees", func() {
-	It("stay alone", replaytest.Spec(GinkgoTB(), "testdata", 0, func(ctx context.Context, _ *replaytest.Env) error {
+	It("stay alone", replaytest.Spec(GinkgoTB(), "unseen", 0, func(ctx context.Context, _ *replaytest.Env) error {
 		<-ctx.Done()
 		return nil
 	}))
