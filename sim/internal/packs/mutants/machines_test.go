@@ -50,9 +50,11 @@ func predicates() []Mutant {
 		before("machine-status-unseen", file, "	x, y := kvvmCondition(a", "	if MUTANT {\n		return false\n	}\n"),
 		survives(before("instance-updates-unseen", file, "	return !equality.Semantic.DeepEqual(a.Status, b.Status) ||", "	if MUTANT {\n		return false\n	}\n"),
 			"a change of the instance soon shows in its VM's printable status, which also triggers a reconcile"),
-		{Name: "waiting-pod-unseen", File: file, Old: "v.level() && podWaited(a)", New: "v.level() && podWaited(a) && !(MUTANT)"},
+		{Name: "waiting-pod-unseen", File: file, Old: "v.level() && podWaited(a)", New: "v.level() && podWaited(a) && !(MUTANT)",
+			Scenario: "scenarios/deckhouse/pod-cache-behind.yaml", Budget: sampleBudget},
 		before("pod-wakes-its-own-name", file, "		name, ok := pod.Labels[labelVMName]\n		if !ok {\n", "		if MUTANT {\n			pod = pod.DeepCopy()\n			pod.Labels[labelVMName] = pod.Name\n		}\n"),
 		{Name: "instance-wakes-its-uid", File: file, Old: "&handler.TypedEnqueueRequestForObject[*kubevirtv1.VirtualMachineInstance]{}",
+			Scenario: "scenarios/deckhouse/node-selector-edited-while.yaml", Budget: sampleBudget,
 			New: `map[bool]handler.TypedEventHandler[*kubevirtv1.VirtualMachineInstance, reconcile.Request]{
 				false: &handler.TypedEnqueueRequestForObject[*kubevirtv1.VirtualMachineInstance]{},
 				true: handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, kvvmi *kubevirtv1.VirtualMachineInstance) []reconcile.Request {

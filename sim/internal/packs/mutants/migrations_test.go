@@ -40,10 +40,11 @@ func events() []Mutant {
 		before("end-unseen", "informers.go", "	if m.DeletionTimestamp != nil || m.Status.Phase", "	if MUTANT && m.IsFinal() {\n		return\n	}\n"),
 		before("target-ready-only", "informers.go", "	if m.DeletionTimestamp != nil || m.Status.Phase",
 			"	if MUTANT && m.Status.Phase == kubevirtv1.MigrationScheduling {\n		return\n	}\n"),
-		before("pod-updates-unseen", "wake.go", "	if factsOf(old) == factsOf(pod) {\n", "	if MUTANT {\n		return\n	}\n"),
-		{Name: "node-is-no-fact", File: "wake.go", Old: "	if factsOf(old) == factsOf(pod) {\n",
+		{Name: "pod-updates-unseen", File: "wake.go", Old: "	if factsOf(old) == factsOf(pod) {\n",
+			New: "	if MUTANT {\n		return\n	}\n	if factsOf(old) == factsOf(pod) {\n", Scenario: boundLate, Budget: sampleBudget},
+		{Name: "node-is-no-fact", Scenario: boundLate, Budget: sampleBudget, File: "wake.go", Old: "	if factsOf(old) == factsOf(pod) {\n",
 			New: "	if MUTANT && old.Spec.NodeName != pod.Spec.NodeName {\n		return\n	}\n	if factsOf(old) == factsOf(pod) {\n"},
-		{Name: "pod-by-its-own-uid", File: "wake.go", Old: "	pod, ok := obj.(*corev1.Pod)\n	if !ok {\n		return\n	}\n	for _, m := range",
+		{Name: "pod-by-its-own-uid", Scenario: boundLate, Budget: sampleBudget, File: "wake.go", Old: "	pod, ok := obj.(*corev1.Pod)\n	if !ok {\n		return\n	}\n	for _, m := range",
 			New: "	pod, ok := obj.(*corev1.Pod)\n	if !ok || MUTANT && len(indexed[*kubevirtv1.VirtualMachineInstanceMigration](c.migrations, byUID, string(pod.UID))) == 0 {\n		return\n	}\n	for _, m := range"},
 		before("wakes-with-back-off", "wake.go", "	c.migrationQueue.Forget(key)\n", "	if MUTANT {\n		c.migrationQueue.AddRateLimited(key)\n		return\n	}\n"),
 		before("wakes-later", "wake.go", "	c.migrationQueue.Forget(key)\n", "	if MUTANT {\n		c.migrationQueue.AddAfter(key, 30*crdPeriod)\n		return\n	}\n"),
@@ -106,3 +107,7 @@ func ports() []Mutant {
 		notRequeued,
 	}
 }
+
+// boundLate shows the mutants that miss the event of a pod. In the usual scenarios, they show only if the pod is minutes
+// late, and a search stalls no watch for so long.
+const boundLate = "scenarios/ovn/bind-after-forty-minutes.yaml"
