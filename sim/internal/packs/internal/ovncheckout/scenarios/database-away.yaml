@@ -10,5 +10,5 @@ timeline:
 until: 4m
 expect:
   - {name: gets-port, eventually: 'port("web.default") != null', within: 3m, of: created, lasting: true}
-  - name: stays-up # each start of the controller lists the Vlans once, whichever features are switched on
-    rate: {process: operator, verb: list, kind: Vlan, atMost: 1, per: 5m}
+  - name: stays-up # each start of the controller lists the Namespaces once, whichever features are switched on
+    rate: {process: operator, verb: list, kind: Namespace, atMost: 1, per: 5m}
