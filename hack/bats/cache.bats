@@ -33,7 +33,7 @@ END
 
 # bats test_tags=night,mistakes
 @test "cache passes all of its scenarios without a mistake" {
-  vmreplay run scenarios test/contracts.yaml --trees test/trees.yaml --tree correct
+  vmreplay run scenarios test/contracts.yaml test/fields.yaml --trees test/trees.yaml --tree correct
   assert_exit 0
 }
 
