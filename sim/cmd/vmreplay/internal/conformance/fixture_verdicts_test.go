@@ -42,7 +42,10 @@ var realFixtures = []realFixture{
 		leftOut: map[string]string{"TestSettingsOfMakefile": "it needs the build tag of the fixture's Makefile, and uses no server"},
 	},
 	{folder: "testdata/blame", leftOut: map[string]string{"TestMapFunction": "it has a race, which a real server decides at random"}},
-	{folder: "testdata/busyperiod"},
+	{
+		folder:      "testdata/busyperiod",
+		verdictOnly: map[string]string{"TestNothingIsPlanned": "it computes for too long to end in the simulation, and makes no request"},
+	},
 	{folder: "testdata/crashes", env: []string{"FIXED=all"}},
 	{folder: "testdata/dataraces"},
 	{folder: "testdata/droppederror"},
