@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
@@ -20,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // playerOf returns a faults.Player for a built-in scenario.
@@ -175,7 +177,6 @@ func TestRacesOfPlacement(t *testing.T) {
 		t.Skip("nightly: two searches of 1,000 schedules")
 	}
 	const (
-		path      = "scenarios/deckhouse/node-selector-edited-after.yaml"
 		starting  = "which is Starting: none of them takes a restart"
 		behind    = "which is ErrorUnschedulable: "
 		caches    = "nothing to delete: the caches do not agree on a pod"
@@ -190,6 +191,7 @@ func TestRacesOfPlacement(t *testing.T) {
 		{"placement", []string{behind, caches, refused, halfDone}},
 		{"placement-ee", []string{starting, behind, caches, refused, halfDone}},
 	}
+	path := earlierEdit(t)
 	worker := commandWorker(t)
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
@@ -218,6 +220,20 @@ func TestRacesOfPlacement(t *testing.T) {
 			}
 		})
 	}
+}
+
+// earlierEdit returns a copy of node-selector-edited-after whose edit comes within fault.LongestStall of the VM's start. Two of the
+// races need an event of that start to arrive after the edit.
+func earlierEdit(t *testing.T) string {
+	t.Helper()
+	const name = "node-selector-edited-after.yaml"
+	text, err := scenarios.FS.ReadFile("deckhouse/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), name)
+	testfiles.Write(t, path, strings.Replace(string(text), "at: 61s", "at: 31s", 1))
+	return path
 }
 
 // commandWorker returns a function that creates search workers from the vmreplay command. It builds
