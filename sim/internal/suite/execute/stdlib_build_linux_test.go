@@ -61,9 +61,12 @@ func (p stdPackage) newBinary(tb testing.TB) stdBinary {
 	}
 }
 
+// stdModule is where both binaries are built, because the go line of a module decides the defaults of GODEBUG.
+const stdModule = "../../../../fixtures/examples/suite"
+
 func (p stdPackage) buildStock(tb testing.TB) stdBinary {
 	b := p.newBinary(tb)
-	mustRun(tb, exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", b.path, string(p)))
+	mustRun(tb, exec.Command("go", "test", "-C", stdModule, "-c", "-vet=off", "-ldflags=-s -w", "-o", b.path, string(p)))
 	return b
 }
 
@@ -73,7 +76,7 @@ func (p stdPackage) buildPatched(tb testing.TB) stdBinary {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	builder, err := build.Open(gocmd.Options{Dir: "../../../../fixtures/examples/suite", Package: "."})
+	builder, err := build.Open(gocmd.Options{Dir: stdModule, Package: "."})
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -75,8 +75,8 @@
   inside:
     net: [TestCVE202133195, TestDNSConfigNoReload, TestDNSErrorUnwrap, TestDNSPacketSize, TestDNSTimeout, TestDNSTrustAD,
       TestErrorForOriginalNameWhenSearching, TestGoLookupIPWithResolverConfig, TestIgnoreLameReferrals, TestLongDNSNames,
-      TestLookupIPAddrConcurrentCallsForNetworks, TestLookupIPAddrPreservesContextValues, TestLookupTorOnion, TestLookupWithIP,
-      TestNullMX, TestPTRandNonPTR, TestResolveIPAddr, TestResolveTCPAddr, TestResolveUDPAddr, TestResolverDialFunc, TestRetryTimeout,
+      TestLookupIPAddrConcurrentCallsForNetworks, TestLookupIPAddrPreservesContextValues, TestLookupNetIPPreservesZone,
+      TestLookupTorOnion, TestLookupWithIP, TestNullMX, TestPTRandNonPTR, TestResolveIPAddr, TestResolveTCPAddr, TestResolveUDPAddr, TestResolverDialFunc, TestRetryTimeout,
       TestRootNS, TestRotate, TestSingleRequestLookup, TestStrictErrorsLookup*, TestTXTRecordTwoStrings, TestUpdateResolvConf]
     net/http: [TestTransportEventTrace, TestTransportEventTraceRealDNS, TestTransportEventTrace_NoHooks, TestTransportIDNA,
       TestTransportMaxIdleConns]
@@ -89,8 +89,8 @@
   inside:
     net: [TestBuffers_WriteTo, TestCloseError, TestCloseRead, TestCloseUnblocksRead, TestEndlessWrite, TestNotTemporaryRead,
       TestReadTimeoutUnblocksRead]
-    net/http: [TestClientWriteShutdown, TestHijackAfterCloseNotifier, TestInvalidChunkedBodies, TestServerHijackGets*,
-      TestTransportRequestWriteRoundTrip]
+    net/http: [TestClientWriteShutdown, TestHijackAfterCloseNotifier, TestInvalidChunkedBodies, TestReaderFromTooLong,
+      TestServerHijackGets*, TestTransportRequestWriteRoundTrip]
 
 - reason: An in-memory socket has no file descriptor and no options, and a dial makes no system call that a hook could observe.
   inside:
@@ -105,8 +105,8 @@
     Linux.
   inside:
     net: [TestDialAddrError, TestDialError, TestDialParallelSpuriousConnection, TestDialerDualStackFDLeak, TestDialerLocalAddr,
-      TestDualStack*Listener, TestInterfaceAddrs, TestInterfaceUnicastAddrs, TestListenError, TestProtocolDialError,
-      TestProtocolListenError, TestTCPListener, TestUDPListener, TestUnixgramWrite, TestWriteToUDP]
+      TestDualStack*Listener, TestInterfaceAddrs, TestInterfaceUnicastAddrs, TestListenError, TestListenIPv6WildcardAddr,
+      TestProtocolDialError, TestProtocolListenError, TestTCPListener, TestUDPListener, TestUnixgramWrite, TestWriteToUDP]
 
 - reason: The network unixpacket is not simulated. A unixgram socket has no file and no automatic name. A Unix socket has no file
     descriptor, and no local name from a Dialer.
