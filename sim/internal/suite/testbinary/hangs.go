@@ -56,7 +56,7 @@ func (w *hangWatch) restart() {
 func (w *hangWatch) lookForCycles() {
 	patched.EnterSimulator()
 	defer patched.LeaveSimulator()
-	if patched.CallerID() == 0 || patched.TimerTime() < w.nextLook {
+	if !patched.IsOfSuite() || patched.TimerTime() < w.nextLook {
 		return
 	}
 	w.nextLook = patched.TimerTime() + int64(deadlocks.LastingWait/6)

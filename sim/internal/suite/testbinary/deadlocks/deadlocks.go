@@ -26,7 +26,7 @@ type deadlockBuilder struct {
 
 // AtFailure returns the deadlock among locks that accompanies a failed assertion, or nil. test may be nil.
 func AtFailure(test *testscope.StartedTest, tests *testscope.TestScopes) *wire.Deadlock {
-	if test == nil || patched.CallerID() == 0 {
+	if test == nil || !patched.IsOfSuite() {
 		return nil
 	}
 	b := &deadlockBuilder{snapshot: takeSnapshot(), scopes: tests, test: test, numbered: []uint64{0}}

@@ -18,10 +18,7 @@ var Goroutine func() uint64
 var Unnested func(func())
 
 // IsOfSuite reports whether the caller is in the suite's bubble, or in one of synctest.Test inside it.
-func IsOfSuite() (is bool) {
-	Unnested(func() { is = Goroutine() != 0 })
-	return is
-}
+func IsOfSuite() bool { return CallerID() != 0 }
 
 // Creator returns the goroutine that has started the caller, and the address of the go statement.
 //

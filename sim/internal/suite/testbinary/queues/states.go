@@ -217,7 +217,7 @@ func (s *StateRecorder) Fail(f *wire.FailedAssertion) {
 		w.failure = f
 		f.Reconcile = &wire.FailedReconcile{Queue: w.queue.name, Key: w.key.text}
 	}
-	if len(s.all) > 0 && !f.IsCrash && patched.CallerID() != 0 {
+	if len(s.all) > 0 && !f.IsCrash && patched.IsOfSuite() {
 		f.Queues = s.states(deadlocks.LivingGoroutines())
 	}
 }
