@@ -10,9 +10,16 @@ import (
 	"sync"
 	"syscall"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/detector"
 )
+
+// onSuiteClock calls a function in the suite's bubble. A socket's timers belong there, because the clock of synctest.Test
+// stands still while one of its goroutines waits for a socket.
+//
+//go:linkname onSuiteClock runtime.vmreplayUnnested
+var onSuiteClock func(func())
 
 // socketBuffer is how many unread bytes a connection holds before a write blocks. Linux's default limits are similar.
 const socketBuffer = 4 << 20
@@ -21,7 +28,8 @@ const socketBuffer = 4 << 20
 // unlike a bufferedConn it has half-close, broken pipes, back-pressure and deadlines for writes.
 type socket struct {
 	*socketLock
-	traffic       *traffic
+	// awaitWrite is bound once, so that a write allocates nothing.
+	awaitWrite    func()
 	peer          *socket
 	local, remote net.Addr
 	received      bytes.Buffer
@@ -66,8 +74,8 @@ type socketDeadline struct {
 // socketPair returns both ends of a connection between two addresses.
 func socketPair(from, to net.Addr, t *traffic) (client, server *socket) {
 	lock := &socketLock{wakeups: make(chan struct{}, math.MaxInt32)}
-	client = &socket{socketLock: lock, traffic: t, local: from, remote: to}
-	server = &socket{socketLock: lock, traffic: t, local: to, remote: from, peer: client}
+	client = &socket{socketLock: lock, awaitWrite: t.awaitWrite, local: from, remote: to}
+	server = &socket{socketLock: lock, awaitWrite: t.awaitWrite, local: to, remote: from, peer: client}
 	client.peer = server
 	return client, server
 }
@@ -115,7 +123,7 @@ func (s *socket) Write(b []byte) (written int, _ error) {
 	defer detector.LeaveDescriptor(s)
 	s.writing.Lock()
 	defer s.writing.Unlock()
-	time.Sleep(s.traffic.delayOfWrite(time.Now()))
+	onSuiteClock(s.awaitWrite)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for {
@@ -214,14 +222,15 @@ func (s *socket) setDeadline(d *socketDeadline, t time.Time) {
 		return
 	}
 	var timer *time.Timer
-	timer = time.AfterFunc(left, func() {
+	expire := func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if d.timer == timer { // otherwise the deadline has changed since the timer fired
 			d.hasPassed = true
 			s.wakeAll()
 		}
-	})
+	}
+	onSuiteClock(func() { timer = time.AfterFunc(left, expire) })
 	d.timer = timer
 }
 

@@ -25,12 +25,14 @@ type traffic struct {
 	writes    int
 }
 
+// awaitWrite lets the time of a write pass.
+func (t *traffic) awaitWrite() { time.Sleep(t.delayOfWrite(time.Now())) }
+
 // delayOfWrite records a write, and returns how long it has to wait.
 func (t *traffic) delayOfWrite(now time.Time) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	hasOtherClock := t.busyUntil.Sub(now) > time.Hour // as inside synctest.Test
-	if t.busyUntil.Before(now) || hasOtherClock {
+	if t.busyUntil.Before(now) {
 		t.busyUntil = now
 		t.writes = 0
 	}

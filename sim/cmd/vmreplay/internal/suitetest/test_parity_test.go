@@ -15,7 +15,7 @@ func TestTestHasTheVerdictsOfGoTest(t *testing.T) {
 	write(t, assets, map[string]string{"kubectl": ""})
 	run := func() string {
 		_, summary := prebuilt(t, suiteFixture, parity, "-test.skip=Gleak|Goleak|AuditLog").with("PARITY_ASSETS="+assets).
-			expect(exitOK, `45 passed, 0 failed, 0 skipped`, `^vmreplay: Kubernetes 1.34 \(from k8s.io/api in go.mod\)$`)
+			expect(exitOK, `47 passed, 0 failed, 0 skipped`, `^vmreplay: Kubernetes 1.34 \(from k8s.io/api in go.mod\)$`)
 		return summary
 	}
 	if first, second := run(), run(); first != second {
