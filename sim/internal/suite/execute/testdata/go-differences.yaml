@@ -34,6 +34,10 @@
     runtime/pprof: [TestAtomicLoadStore64, TestGoroutineProfileCoro, TestGoroutineProfileLabelRace]
     time: [TestAfterFuncStarvation]
 
+- reason: A transfer through a pipe takes no virtual time, so an endless one between two goroutines never reaches its deadline.
+  inside:
+    os: [TestVariousDeadlines]
+
 - reason: The test computes for a real duration, or compares the virtual clock with the runtime's own, which is real.
   inside:
     runtime: [TestCPUMetricsSleep, TestCPUStats, TestGcLastTime, TestMutexWaitTimeMetric, TestPeriodicGC,
