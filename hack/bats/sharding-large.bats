@@ -52,6 +52,7 @@ timed() {
   vmreplay try --budget 4 --histories 0 --keep vmreplay --baseline vmreplay/baseline.yaml --update-baseline
   assert_exit 0
   vmreplay bundle --out ../widgets.bundle
+  assert_exit 0
   assert_output --partial "2 programs"
   cd ..
   rm -r widgets

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // Untracked chooses what a bundle needs among files that git does not track. Any other such file may hold the user's
@@ -30,11 +32,11 @@ func (u Untracked) BuildInputs(programs []BundledProgram) []string {
 	return u.matching(func(file string) bool { return needed[file] || moduleFile.MatchString(filepath.Base(file)) })
 }
 
-// Within returns the files that are among some absolute paths, or in those folders.
+// Within returns the files that are among some paths, or in those folders. A relative path starts at the working directory.
 func (u Untracked) Within(paths ...string) []string {
 	named := map[string]bool{}
 	for _, one := range paths {
-		named[one] = true
+		named[userfile.Absolute(one)] = true
 	}
 	return u.matching(func(file string) bool { return u.isWithin(file, named) })
 }

@@ -30,3 +30,15 @@ func TestOnlyInputsAreChosenAmongUntrackedFiles(t *testing.T) {
 		}
 	}
 }
+
+// Messages name vmreplay's own files by relative paths, and a bundle gets the same paths.
+func TestWithinTakesRelativeAndAbsolutePaths(t *testing.T) {
+	root := t.TempDir()
+	t.Chdir(root)
+	untracked := Untracked{Root: root, Files: []string{"kubeconfig", "vmreplay.guesses.yaml", "vmreplay/.env", "vmreplay/baseline.yaml"}}
+	got := untracked.Within("vmreplay.guesses.yaml", filepath.Join(root, "vmreplay"))
+	want := []string{"vmreplay.guesses.yaml", "vmreplay/baseline.yaml"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the chosen files differ (-want +got):\n%s", diff)
+	}
+}

@@ -100,9 +100,9 @@ func (b *bundler) findRepository() error {
 // adds the sources.
 func (b *bundler) addFiles() error {
 	subject := b.head.Subject
-	own := []string{userfile.Absolute(subject.ProjectPath()), subject.GuessesPath()}
+	own := []string{subject.ProjectPath(), subject.GuessesPath()}
 	if subject.Home != "" {
-		own = append(own, userfile.Absolute(subject.Home))
+		own = append(own, subject.Home)
 	}
 	for _, file := range b.untracked.Files {
 		if filepath.Base(file) == source.FakesFile {
