@@ -93,7 +93,7 @@ type SuiteResult struct {
 	MapLoops []wire.MapLoop `json:"-"`
 	// Shortcuts holds those that the run has taken. It is nil unless wire.SearchSettings.AllowsShortcuts is set.
 	Shortcuts []wire.Shortcut `json:"-"`
-	// ReadVariables names the variables of the environment that the run has read, if wire.SearchSettings.ReportsVariables is set.
+	// ReadVariables names the variables of the environment that the run has looked up.
 	ReadVariables []string `json:"-"`
 	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
 	DataRaces []DetectedRace `json:"-"`

@@ -71,6 +71,7 @@ func enterPod() {
 	if private == "" { // a binding, which has the host's variables and network, and reads all its files
 		m := copiesOfHost(os.TempDir())
 		m.install(p.policy, m.path)
+		getenvHook = uses.recordLookup
 		return
 	}
 	m := &mounts{private: private, hostPaths: map[string]string{serviceAccount: private}, hidden: hiddenFiles()}
@@ -127,14 +128,25 @@ type useLog struct {
 }
 
 func (l *useLog) record(kind, name string) {
-	file := kind + " " + strings.ReplaceAll(name, "/", "\x1f")
+	key := kind + " " + name
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.folder == "" || l.seen[file] {
+	if l.folder != "" && !l.seen[key] {
+		l.seen[key] = true
+		l.create(kind, name)
+	}
+}
+
+// recordLookup tells the command to mask a variable that a binding reads. It takes no lock and fills no map, because either
+// could change the run.
+func (l *useLog) recordLookup(name string) { l.create("lookup", name) }
+
+func (l *useLog) create(kind, name string) {
+	if l.folder == "" {
 		return
 	}
-	l.seen[file] = true
-	// Package os would redirect the write. A failure costs only a line of the output.
+	// Package os would redirect the write. A failure does not change the run.
+	file := kind + " " + strings.ReplaceAll(name, "/", "\x1f")
 	if fd, err := syscall.Open(filepath.Join(l.folder, file), syscall.O_CREAT|syscall.O_RDONLY|syscall.O_CLOEXEC, 0o600); err == nil {
 		syscall.Close(fd)
 	}

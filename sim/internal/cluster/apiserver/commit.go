@@ -43,7 +43,7 @@ func (s *Server) write(res *catalog.KindVersion, before *Object, content map[str
 // tellMask keeps the values of a Secret out of all output, wherever they are copied. A name stays readable.
 func tellMask(o *Object, isNew bool) {
 	if isNew && o.Ref().Kind != "Event" {
-		mask.Public(o.Ref().Name)
+		mask.ObjectName(o.Ref().Name)
 	}
 	if o.Resource().GroupKind.Group == "" && o.Resource().GroupKind.Kind == "Secret" {
 		mask.LearnSecret(o.Content())

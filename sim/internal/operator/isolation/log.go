@@ -24,8 +24,21 @@ func (l *UsageLog) folder() string {
 	defer l.mu.Unlock()
 	if l.dir == "" {
 		l.dir, _ = os.MkdirTemp("", "vmreplay-uses") // a process cannot start without a temporary folder either, and reports that
+		dir := l.dir
+		mask.FollowVariables(func() []string { return lookupsIn(dir) })
 	}
 	return l.dir
+}
+
+// lookupsIn returns the variables of the shell that bindings have read so far.
+func lookupsIn(dir string) (names []string) {
+	files, _ := os.ReadDir(dir) // without the folder, no binding has run
+	for _, file := range files {
+		if name, isLookup := strings.CutPrefix(file.Name(), "lookup "); isLookup {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // MachineUses are what controllers have used of the machine. The lists are sorted.
@@ -51,6 +64,7 @@ func (l *UsageLog) Close() (u MachineUses) {
 			u.Refused = append(u.Refused, name)
 		}
 	}
+	mask.FollowVariables(nil)
 	_ = os.RemoveAll(l.dir) // a leftover temporary folder does not change the result
 	l.dir = ""
 	return u

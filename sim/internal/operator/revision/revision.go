@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A Repository is a git repository with a working tree.
@@ -72,6 +74,7 @@ func (r *Repository) Resolve(ctx context.Context, name string) (Revision, error)
 		if tagged == commit && r.hasBranchBeside(ctx, name, tagged) {
 			return Revision{}, fmt.Errorf("expected one revision, found a tag and a branch named %q at different commits: write tags/%[1]s, heads/%[1]s or remotes/%[1]s", name)
 		}
+		mask.Public(commit) // a variable of the CI job has it too
 		return Revision{commit, name, tagged == commit}, nil
 	case r.isShallow(ctx):
 		return Revision{}, fmt.Errorf("expected a git revision, found %q, which this shallow clone does not have: %s", name, deepen)

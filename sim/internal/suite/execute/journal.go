@@ -6,10 +6,14 @@ import (
 	"io"
 	"math"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strconv"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A journal is the temporary file from which a test binary reads its settings, and to which it appends values of wire.JournalEntry.
@@ -52,7 +56,10 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 	}
 	module, tests := c.Module, indexOf(r)
 	plan := testPlan{args: c.Args}
+	used := mask.UsedVariables{Program: c.Binary, Args: c.Args, Given: variablesOf(c)}
 	defer func() { // also if a later entry is cut off
+		used.Read = r.ReadVariables
+		mask.LearnVariables(used)
 		r.Planned = plan.tests()
 		r.ListsTests = plan.parsed.Value("test.list") != ""
 		r.Deselected = plan.deselected()
@@ -78,6 +85,11 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			r.IsolatedUses = append(r.IsolatedUses, suite.IsolatedUse{Test: e.Test, At: e.At, Remark: *e.IsolatedUse})
 		case e.Variable != "":
 			r.ReadVariables = append(r.ReadVariables, e.Variable)
+		case e.SetVariable != "":
+			entry, _ := strconv.Unquote(e.SetVariable) // the binary has quoted it
+			used.Set = append(used.Set, entry)
+		case e.ListsVariables:
+			used.ListsAll = true
 		case e.Refusal != "":
 			r.Ending = suite.Abandoned
 			r.Detail = e.Refusal
@@ -96,6 +108,16 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 		}
 	}
 	return nil
+}
+
+// variablesOf returns the values with which a binary has started, by name.
+func variablesOf(c *suite.Invocation) map[string]string {
+	values := map[string]string{}
+	for _, entry := range (&exec.Cmd{Env: c.Env}).Environ() {
+		name, value, _ := strings.Cut(entry, "=")
+		values[name] = value
+	}
+	return values
 }
 
 // A testIndex holds the runs of each test, in the order of their starts.

@@ -102,7 +102,8 @@ func (t text) MarshalYAML() (any, error) {
 func (f *RaceFile) Text() string {
 	r := &f.Race
 	for _, e := range r.Schedule.Entries {
-		mask.PublicWithin(e.Name)
+		scheduleText, _ := yaml.Marshal(scheduledOf(e)) // the whole document reports an error
+		mask.PublicWithin(e.Name, string(scheduleText))
 	}
 	mask.PublicWithin(f.Package)
 	mask.NameFlags(f.Args)

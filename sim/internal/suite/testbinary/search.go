@@ -57,9 +57,6 @@ func installSearch(h *host, s *wire.SearchSettings, l *queues.LoopWatch) {
 		h.probeStops = installProbeStops(h)
 	}
 	installCrashes(h)
-	if s.ReportsVariables {
-		machine.ReportVariables(h.journal)
-	}
 	if s.IsIsolated {
 		machine.InstallIsolatedUses(h.scopes, h.journal)
 	}

@@ -221,6 +221,7 @@ type host struct {
 func newHost(env *agent.Env, s *wire.BinarySettings, entries *journal.JournalFile, samples *machine.Sampler) *host {
 	h := &host{Env: env, takeBlocks: tracing.TakeBlocks, journal: entries, scopes: testscope.New(s.Seed), samples: samples}
 	h.shortcuts = journal.NewShortcutPolicy(s.Search, func(kind wire.Shortcut) { entries.Write(wire.JournalEntry{Shortcut: kind}) })
+	machine.ReportVariables(entries)
 	if s.Search == nil || s.Search.ReportsPlan {
 		h.planner = installPlanner(func(part wire.PlanPart) { entries.Write(wire.JournalEntry{Plan: &part}) })
 	}

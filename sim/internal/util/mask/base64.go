@@ -8,8 +8,11 @@ import (
 // maxNesting is how often a text is decoded. A Secret may hold a Docker configuration, which holds a password in base64.
 const maxNesting = 2
 
-// minEncoded is the length in base64 of the shortest value that is masked everywhere.
-const minEncoded = minCredential * 4 / 3
+// minInBinary is the length from which a value does not occur by chance in what a random word encodes.
+const minInBinary = 6
+
+// minEncoded is the length of the shortest word that is decoded.
+const minEncoded = minInBinary * 4 / 3
 
 var (
 	toStandard = strings.NewReplacer("-", "+", "_", "/")

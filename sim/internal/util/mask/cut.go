@@ -18,15 +18,18 @@ func (x *index) addPieces(s *secret) {
 	if isStructured || len(s.Value) > maxLayered || len(x.pieces) > maxPieces {
 		return
 	}
+	mayBeOrdinary := mayBeOwn(s.Value)
 	for _, text := range []string{s.Value, spell(s.Value, "B")} {
 		for i := 0; i+pieceLength <= len(text); i++ {
-			x.pieces[text[i:i+pieceLength]] = true
+			if piece := text[i : i+pieceLength]; x.pieces[piece] == nil || !mayBeOrdinary {
+				x.pieces[piece] = s
+			}
 		}
 	}
 }
 
 // replaceCut replaces what is left of a secret where a message has been shortened.
-func (x *index) replaceCut(text string) string {
+func (r *registry) replaceCut(text string) string {
 	var out strings.Builder
 	done := 0
 	for _, at := range ellipsis.FindAllStringIndex(text, -1) {
@@ -34,11 +37,11 @@ func (x *index) replaceCut(text string) string {
 			continue
 		}
 		from := at[0]
-		for i := at[0] - pieceLength; i >= done && x.isPiece(text, i); i-- {
+		for i := at[0] - pieceLength; i >= done && r.isPiece(text, i); i-- {
 			from = i
 		}
 		to := at[1]
-		for i := at[1]; i+pieceLength <= len(text) && x.isPiece(text, i); i++ {
+		for i := at[1]; i+pieceLength <= len(text) && r.isPiece(text, i); i++ {
 			to = i + pieceLength
 		}
 		out.WriteString(text[done:from])
@@ -55,8 +58,12 @@ func (x *index) replaceCut(text string) string {
 }
 
 // isPiece leaves out a backslash, whose replacement could break an escape.
-func (x *index) isPiece(text string, i int) bool {
+func (r *registry) isPiece(text string, i int) bool {
 	piece := text[i : i+pieceLength]
 	isEscaped := i > 0 && text[i-1] == '\\'
-	return x.pieces[piece] && !isEscaped && !strings.Contains(piece, `\`)
+	s := r.index.pieces[piece]
+	if s == nil || isEscaped || strings.Contains(piece, `\`) {
+		return false
+	}
+	return !r.isOrdinary(s)
 }

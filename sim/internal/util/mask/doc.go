@@ -2,8 +2,10 @@
 //
 // # Learning
 //
-// A process knows one set of secrets, and shares it with the other processes of its command. Begin learns the variables
-// and flags that look like credentials. The API server reports each Secret that it stores, and a source tree its pod.
+// A process knows one set of secrets, and shares it with the other processes of its command. A value is a secret because of
+// where it comes from. The API server reports each Secret that it stores, a run of a suite the variables that it has used,
+// and a source tree the variables that an operator takes from the shell. Names count only where no run can tell: in the
+// command line, in the variables that nothing has read yet, and in the operator's pod.
 //
 // # Masking
 //
@@ -24,7 +26,8 @@
 //
 // # Ordinary values
 //
-// Replacing each "admin" or "true" would make a report unreadable, and would change its keys and verdicts. An ordinary
-// value is therefore masked only directly after the name of its credential, as in -password=admin. A value of a Secret
-// that also names an object or a test is public. Package engine/secretdata hides the data of Secrets whatever the values.
+// Replacing each "admin" or "true" would make a report unreadable, and would change its keys and verdicts. A value therefore
+// stays if it is a boolean, a small number, a date, a path or an address of this machine, or if it names an object. So does a word
+// that vmreplay's own executable or the path of a Go file has, except directly after the name of its credential, as in
+// -password=admin. Package engine/secretdata hides the data of Secrets whatever the values.
 package mask

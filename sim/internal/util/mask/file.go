@@ -89,7 +89,7 @@ func (r *registry) mayKeep(path string, s *secret) bool {
 		}
 		return gap
 	})
-	isNew := func(piece string) bool { return len(piece) >= minOther && !r.origins.have(path, piece) }
+	isNew := func(piece string) bool { return len(piece) >= minInWord && !r.origins.have(path, piece) }
 	if rest != s.Value && !slices.ContainsFunc(strings.Split(rest, gap), isNew) {
 		return true
 	}
@@ -258,7 +258,11 @@ func (r *registry) valueOf(path, plain, name, source string) (value, advice stri
 		if r.named[plain] == "" {
 			r.learnVariable(name)
 		}
-		return r.named[plain], fmt.Sprintf("the value of %s is masked in this file; set that variable if the replay needs it", name)
+		value = r.named[plain]
+		if isPart := strings.Contains(plain, "."); !isPart {
+			value = cmp.Or(value, os.Getenv(name)) // the present value may need no mask
+		}
+		return value, fmt.Sprintf("the value of %s is masked in this file; set that variable if the replay needs it", name)
 	case fromFlag:
 		if given := r.flags[plain]; r.named[plain] == "" && len(given) >= minMasked {
 			r.add(&secret{Value: given, Origin: fromFlag, Name: name, IsCredential: true})

@@ -2,9 +2,11 @@ package mask
 
 import (
 	"encoding/json"
+	"iter"
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 )
 
 // An index finds the spellings of secrets in a text. It takes in new secrets only when a text is masked, because most
@@ -13,42 +15,44 @@ type index struct {
 	// pending holds all secrets in the order in which they were learned. The first done of them are indexed.
 	pending []*secret
 	done    int
-	// patterns are by their first bytes, longest first.
+	// patterns are by their texts, newest first, and finder finds those texts.
 	patterns map[string][]pattern
-	// begins has an entry for each hash of those bytes, which spares most positions of a text the map.
-	begins [1 << 16]bool
-	// pieces holds each part of pieceLength bytes of the short values.
-	pieces map[string]bool
+	finder   finder
+	// pieces holds each part of pieceLength bytes of the short values, with one secret that has it.
+	pieces map[string]*secret
 }
 
 type pattern struct {
 	spelling
-	secret     *secret
-	isOrdinary bool
-}
-
-func hashAt(text string, i int) uint16 {
-	return uint16((uint32(text[i]) | uint32(text[i+1])<<8 | uint32(text[i+2])<<16 | uint32(text[i+3])<<24) * 2654435761 >> 16)
+	secret *secret
 }
 
 func (x *index) complete() {
 	if x.patterns == nil {
 		x.patterns = map[string][]pattern{}
-		x.pieces = map[string]bool{}
+		x.pieces = map[string]*secret{}
 	}
 	for _, s := range x.pending[x.done:] {
-		isOrdinary := s.isOrdinary()
 		for _, one := range spellingsOf(s.Value) {
-			start := one.text[:minMasked]
-			at, _ := slices.BinarySearchFunc(x.patterns[start], len(one.text), func(p pattern, length int) int { return length - len(p.text) })
-			x.patterns[start] = slices.Insert(x.patterns[start], at, pattern{one, s, isOrdinary})
-			x.begins[hashAt(start, 0)] = true
+			x.patterns[one.text] = slices.Insert(x.patterns[one.text], 0, pattern{one, s})
+			x.finder.add(one.text)
 		}
-		if !isOrdinary {
-			x.addPieces(s)
-		}
+		x.addPieces(s)
 	}
 	x.done = len(x.pending)
+}
+
+// patternsAt yields the patterns that a text has at a position, longest first.
+func (x *index) patternsAt(text string, i int) iter.Seq[pattern] {
+	return func(yield func(pattern) bool) {
+		for candidate := range x.finder.candidatesAt(text, i) {
+			for _, p := range x.patterns[candidate] {
+				if !yield(p) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // A replacer returns the stand-in for a secret that has some escapes, or "" to keep the secret.
@@ -61,18 +65,22 @@ func (r *registry) replace(text string, by replacer) string {
 }
 
 func (r *registry) replaceWithin(text string, by replacer, nesting int) string {
-	isJSON := sync.OnceValue(func() bool { return json.Valid([]byte(text)) })
+	isJSON := sync.OnceValue(func() bool {
+		isBareNumber := number.MatchString(strings.TrimSpace(text)) // as a value of a Secret may be, which needs its stand-in
+		return !isBareNumber && json.Valid([]byte(text))
+	})
 	if nesting > 0 {
 		text = mapBase64(text, func(decoded string) string { return r.replaceWithin(decoded, by, nesting-1) })
 	}
 	var out strings.Builder
 	done := 0
 	for i := 0; i+minMasked <= len(text); i++ {
-		if !r.index.begins[hashAt(text, i)] {
+		if !r.index.finder.mayBeginAt(text, i) {
 			continue
 		}
-		for _, p := range r.index.patterns[text[i:i+minMasked]] {
-			if !p.occursAt(text, i) || r.secrets[p.secret.Value] != p.secret || r.isPublic(p.secret) {
+		for p := range r.index.patternsAt(text, i) {
+			isChance := nesting < maxNesting && len(p.text) < minInBinary && !utf8.ValidString(text)
+			if isChance || !r.needsMask(p, text, i) {
 				continue
 			}
 			end := i + len(p.text)
@@ -124,20 +132,23 @@ func outsideStrings(text string) string {
 	return ""
 }
 
-func (p *pattern) occursAt(text string, i int) bool {
-	if !strings.HasPrefix(text[i:], p.text) {
+// needsMask reports whether the text of a pattern, which a text has at a position, gives away a secret there.
+func (r *registry) needsMask(p pattern, text string, i int) bool {
+	s := p.secret
+	if r.secrets[s.Value] != s || r.isPublic(s) {
 		return false
 	}
 	end := i + len(p.text)
-	mayBePartOfWord := p.isOrdinary || len(p.text) < minOther || number.MatchString(p.text)
-	if mayBePartOfWord && touchesWord(text, i, end) {
+	isInWord := touchesWord(text, i, end)
+	mayBeChance := len(p.text) < minInWord || number.MatchString(p.text)
+	if isInWord && mayBeChance {
 		return false
 	}
-	if p.isOrdinary {
-		isKey := strings.HasPrefix(text[end:], `":`)
-		return !isKey && followsName(text[:i], p.secret.Name)
+	if !r.isOrdinary(s) {
+		return true
 	}
-	return true
+	isKey := strings.HasPrefix(text[end:], `":`)
+	return s.IsCredential && !isInWord && !isKey && followsName(text[:i], s.Name)
 }
 
 func touchesWord(text string, from, to int) bool {

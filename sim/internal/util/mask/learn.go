@@ -13,8 +13,9 @@ import (
 // flagPrefix begins a variable that gives the value of a masked flag, for the commands that cannot take that flag.
 const flagPrefix = "VMREPLAY_FLAG_"
 
-// Begin starts a command. It learns the credentials among the variables of the process and among args. private is the
-// command's temporary folder, whose files need no mask, or "". warnings learns which values a saved file lacks.
+// Begin starts a command. No run has shown yet what becomes of args and of the variables of the process, so it learns those
+// whose names say that they are credentials. private is the command's temporary folder, whose files need no mask, or "".
+// warnings learns which values a saved file lacks.
 func Begin(args []string, private string, warnings io.Writer) {
 	mutex.Lock()
 	defer mutex.Unlock()
@@ -41,12 +42,7 @@ func (r *registry) learnNamed(from origin, name, value string) {
 	if from == fromFlag {
 		r.flags[(&secret{Origin: fromFlag, Name: name}).standIn("")] = value
 	}
-	isCredential := IsCredentialName(name)
-	if isCredential && from != fromCluster {
-		_, err := os.Lstat(value)
-		isCredential = err != nil // a path, as in SSH_AUTH_SOCK, hides nothing
-	}
-	r.learn(secret{Value: value, Origin: from, Name: name, IsCredential: true}, isCredential)
+	r.learn(secret{Value: value, Origin: from, Name: name, IsCredential: true}, IsCredentialName(name))
 }
 
 // learnArguments learns from words such as "--token=a", "--token a" and "TOKEN=a", also within a word such as "ARGS=-token=a".
@@ -151,11 +147,26 @@ func learnField(key, value string) {
 	known.learn(secret{Value: value, Origin: fromCluster, Name: key, IsCredential: true}, IsCredentialField(key))
 }
 
-// Public says that a value hides nothing although a Secret may hold it, because it names an object or vmreplay has made it up.
+// Public says that a value hides nothing although a Secret or a variable may hold it, as when vmreplay has made it up.
 func Public(value string) {
 	mutex.Lock()
 	defer mutex.Unlock()
 	known.publish(value)
+}
+
+// ObjectName makes the name of an object Public. A short word of that name becomes so too, unless it is a credential.
+func ObjectName(name string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.publish(name)
+	for word := range wordsOf(name) {
+		if s := known.secrets[word]; s != nil && !s.IsCredential {
+			known.publish(word)
+		}
+		if len(known.nameWords) < maxNames {
+			known.nameWords[word] = true
+		}
+	}
 }
 
 // MadeUp lets saved scenarios hold a value of a Secret that vmreplay has made up, or has put together from the repository.
@@ -176,7 +187,8 @@ func AddRepository(dir string) {
 	}
 }
 
-// PublicWithin is Public for each known value in some texts, such as the names of tests.
+// PublicWithin is Public for each known value in some texts, such as the names of tests. It leaves out the values of variables
+// and flags, which Restore can put back.
 func PublicWithin(texts ...string) {
 	mutex.Lock()
 	defer mutex.Unlock()
@@ -185,7 +197,9 @@ func PublicWithin(texts ...string) {
 	}
 	for _, text := range texts {
 		known.replace(text, func(s *secret, _ string) string {
-			known.publish(s.Value)
+			if s.Origin == fromCluster {
+				known.publish(s.Value)
+			}
 			return ""
 		})
 	}

@@ -34,6 +34,7 @@ func learn(key, value string) {
 
 func TestASecretIsMaskedInEveryEncoding(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
+	t.Chdir(t.TempDir()) // each command lists the files of its repository
 	const core = "Zq7dummy"
 	encodings := []func(string) string{
 		strconv.Quote, url.QueryEscape, url.PathEscape, html.EscapeString, InMarkdown,
@@ -70,8 +71,7 @@ func TestASecretIsMaskedInEveryEncoding(t *testing.T) {
 
 func TestWhatIsMasked(t *testing.T) {
 	t.Setenv("DATABASE_URL", "postgres://me:dummy-in-url@localhost/db")
-	t.Setenv("SSH_AUTH_SOCK", "/run/user/1000/agent")
-	t.Setenv("TOPOLOGY_KEY", "topology.kubernetes.io/zone")
+	t.Setenv("SSH_AUTH_SOCK", "/tmp/ssh-4711/agent")
 	begin(t, "--", "make", "test", "ARGS=-v -token=dummy-in-make", "-password=admin")
 	learn("password", "controller")
 	learn("enabled", "true")
@@ -82,15 +82,16 @@ func TestWhatIsMasked(t *testing.T) {
 	learn("tls.key", "-----BEGIN PRIVATE KEY-----\nZHVtbXkgbGluZSBvbmUgb2YgYSBrZXkh\nZHVtbXkgbGluZSB0d28gb2YgYSBrZXkh\n-----END PRIVATE KEY-----\n")
 	Public("team-alpha")
 	for text, want := range map[string]string{
-		"class: controller, true, admin, team-alpha":       "",
-		"/run/user/1000/agent topology.kubernetes.io/zone": "",
-		`{"options":{"debug":true}}`:                       "",
-		"go test -password=admin -token=dummy-in-make":     "go test -password=masked-password-flag -token=masked-token-flag",
-		`{"name":"PASSWORD","value":"controller"}`:         `{"name":"PASSWORD","value":"masked-secret"}`,
-		"login with dummy-in-url":                          "login with masked-DATABASE_URL.1-variable",
-		`{"n":73915482,"s":"73915482","m":1739154820}`:     `{"n":0,"s":"masked-secret","m":1739154820}`,
-		"found dummy-with-a-l… and ...long-tail-4711":      "found masked-secret… and ...masked-secret",
-		"  ZHVtbXkgbGluZSB0d28gb2YgYSBrZXkh\n":             "  masked-secret\n",
+		"class: controller, true, admin, team-alpha":   "",
+		"/tmp/ssh-4711/agent":                          "",
+		`{"options":{"debug":true}}`:                   "",
+		"go test -password=admin -token=dummy-in-make": "go test -password=masked-password-flag -token=masked-token-flag",
+		`{"name":"PASSWORD","value":"controller"}`:     `{"name":"PASSWORD","value":"masked-secret"}`,
+		spell("73915482", "B"):                         spell(hidden, "B"),
+		"login with dummy-in-url":                      "login with masked-DATABASE_URL.1-variable",
+		`{"n":73915482,"s":"73915482","m":1739154820}`: `{"n":0,"s":"masked-secret","m":1739154820}`,
+		"found dummy-with-a-l… and ...long-tail-4711":  "found masked-secret… and ...masked-secret",
+		"  ZHVtbXkgbGluZSB0d28gb2YgYSBrZXkh\n":         "  masked-secret\n",
 	} {
 		if want == "" {
 			want = text

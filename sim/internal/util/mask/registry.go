@@ -18,9 +18,11 @@ type registry struct {
 	// named holds the values of variables and flags, by stand-in.
 	named map[string]string
 	// seen spares a Secret that every run writes again the regular expressions.
-	seen map[[2]string]bool
+	seen map[secret]bool
 	// public holds the values that hide nothing although a Secret may hold them.
 	public map[string]bool
+	// nameWords holds the words in the names of objects.
+	nameWords map[string]bool
 	// ofSecrets holds the whole values of Secrets, and madeUp those that only reports mask.
 	ofSecrets, madeUp map[string]bool
 	// flags holds the values of all flags of the command, by stand-in. A saved file may name one that looks like no credential.
@@ -29,10 +31,14 @@ type registry struct {
 	lacking map[string][]string
 	// listed holds the variables that an operator takes from the shell.
 	listed map[string]bool
+	// lookups is the argument of FollowVariables.
+	lookups func() []string
 
-	index   index
-	origins repositories
-	shared  *sharedFile
+	index    index
+	words    vocabulary
+	programs programTexts
+	origins  repositories
+	shared   *sharedFile
 	// private is the command's temporary folder, or "".
 	private string
 	// warnings is nil in a process that another process of vmreplay has started.
@@ -48,7 +54,7 @@ var (
 
 func newRegistry() *registry {
 	r := &registry{
-		secrets: map[string]*secret{}, named: map[string]string{}, seen: map[[2]string]bool{},
+		secrets: map[string]*secret{}, named: map[string]string{}, seen: map[secret]bool{}, nameWords: map[string]bool{},
 		public: map[string]bool{}, listed: map[string]bool{}, warned: map[string]bool{},
 		flags: map[string]string{}, lacking: map[string][]string{}, ofSecrets: map[string]bool{}, madeUp: map[string]bool{},
 	}
@@ -60,14 +66,21 @@ func newRegistry() *registry {
 
 // learn adds a value and the credentials in it. Without isWhole, it adds only those credentials.
 func (r *registry) learn(s secret, isWhole bool) {
-	key := [2]string{string(s.Origin) + " " + s.Name, s.Value}
-	if r.seen[key] || r.isPublic(&s) {
+	if r.seen[s] {
 		return
 	}
-	r.seen[key] = isWhole
+	r.seen[s] = isWhole
+	if r.nameWords[s.Value] && !s.IsCredential {
+		r.public[s.Value] = true
+	}
+	if r.isPublic(&s) {
+		if isWhole && !s.hidesNothing() { // another process may know the value and not the name
+			r.shared.put(sharedEntry{Public: s.Value})
+		}
+		return
+	}
 	for _, one := range s.withParts(isWhole) {
-		isInherited := one.Origin == fromVariable
-		if r.add(one) && !isInherited {
+		if r.add(one) {
 			r.shared.put(sharedEntry{Secret: one})
 		}
 	}
@@ -88,8 +101,11 @@ func (r *registry) add(s *secret) bool {
 	return isNew
 }
 
-// isPublic is false for the value of a variable or a flag, even if the operator has named an object after it.
-func (r *registry) isPublic(s *secret) bool { return s.Origin == fromCluster && r.public[s.Value] }
+// isPublic is false for a credential of the shell or the command line, even if the operator has named an object after it.
+func (r *registry) isPublic(s *secret) bool {
+	isGivenCredential := s.Origin != fromCluster && s.IsCredential
+	return r.public[s.Value] && !isGivenCredential
+}
 
 // publish makes a value public, and tells the other processes if they may know it as a secret.
 func (r *registry) publish(value string) {
@@ -106,6 +122,7 @@ func (r *registry) publish(value string) {
 
 // update takes in what the other processes have learned, and reports whether there is anything to mask.
 func (r *registry) update() bool {
+	r.learnLookups()
 	for _, e := range r.shared.news() {
 		if e.Secret != nil {
 			r.add(e.Secret)

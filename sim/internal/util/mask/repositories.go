@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
 // The limits of a look through a repository.
@@ -28,6 +30,8 @@ type repositories struct {
 	files map[string][]listedFile
 	// ofOperators holds the roots of AddRepository.
 	ofOperators []string
+	// codePaths holds the results of codePathsOf, by root.
+	codePaths map[string]string
 	// hasValue caches whether a file below a root has a value.
 	hasValue map[[2]string]bool
 	// values maps a root and a word to the values beside that word, by digest.
@@ -115,6 +119,37 @@ func anyHas(files []listedFile, value string) bool {
 		}
 		return slices.ContainsFunc(spellings, func(one string) bool { return strings.Contains(text, one) })
 	})
+}
+
+// namesCode reports whether a value is in the path of a module or of a Go file, in the repository of the working directory or
+// of an operator. Reports point to such files.
+func (r *repositories) namesCode(value string) bool {
+	if r.codePaths == nil {
+		r.codePaths = map[string]string{}
+	}
+	return slices.ContainsFunc(append([]string{rootOf(".")}, r.ofOperators...), func(root string) bool {
+		if _, isKnown := r.codePaths[root]; !isKnown {
+			r.codePaths[root] = codePathsOf(r.filesOf(root))
+		}
+		return strings.Contains(r.codePaths[root], value)
+	})
+}
+
+// codePathsOf returns one text with the paths of the modules among some files, and the folders and names of the Go files.
+func codePathsOf(files []listedFile) string {
+	paths := map[string]bool{}
+	for _, file := range files {
+		folder, name := filepath.Split(file.path)
+		switch {
+		case name == "go.mod":
+			text, _ := os.ReadFile(file.path) // no report names a module that cannot be read
+			paths[modfile.ModulePath(text)] = true
+		case filepath.Ext(name) == ".go":
+			paths[folder] = true
+			paths[name] = true
+		}
+	}
+	return strings.Join(slices.Sorted(maps.Keys(paths)), "\x00")
 }
 
 func (r *repositories) filesOf(root string) []listedFile {

@@ -11,7 +11,8 @@ type origin string
 const (
 	fromVariable origin = "variable"
 	fromFlag     origin = "flag"
-	// fromCluster is a value of a Secret or of the operator's pod, or a credential in the operator's log.
+	// fromCluster is a value that a run has made or the repository has: one of a Secret, of the operator's pod, or of a
+	// variable that a suite has set.
 	fromCluster origin = "secret"
 )
 
@@ -23,56 +24,25 @@ type secret struct {
 	Name string
 	// Part counts from 1 the credentials within the value of Name, such as the password of a URL. It is 0 for that value itself.
 	Part int
-	// IsCredential is false for a value such as a host, which is secret only because a Secret holds it.
+	// IsCredential reports that the name says what the value is, as "password" does. Only an ordinary value needs that hint.
 	IsCredential bool
 }
 
-// The lengths from which a value is masked at all, from which a credential or another value is masked everywhere, and
-// from which a value is unlikely to be a word or a part of one.
+// The lengths from which a value is masked at all, from which it is masked within a longer word, and from which it is
+// unlikely to be a word.
 const (
-	minMasked     = 4
-	minCredential = 6
-	minOther      = 8
-	minUnique     = 12
+	minMasked = 4
+	minInWord = 8
+	minUnique = 12
 )
 
-var (
-	plainWord = regexp.MustCompile(`^([A-Z]?[a-z]+|[A-Z]+)$`)
-	number    = regexp.MustCompile(`^[0-9]+$`)
-	// place matches a path, and a qualified name such as app.kubernetes.io/name. Unlike a path, base64 has many capitals.
-	place = regexp.MustCompile(`^\.{0,2}(/([A-Z]?[a-z0-9_.@-]+))+/?$|^([a-z0-9-]+\.)+[a-z]+/[a-z.-]+$`)
-)
-
-// isOrdinary reports whether the value is likely to occur in a text that has nothing to do with the secret.
-func (s *secret) isOrdinary() bool {
-	if len(s.Value) < minUnique && plainWord.MatchString(s.Value) {
-		return true
-	}
-	if s.IsCredential {
-		return len(s.Value) < minCredential
-	}
-	return len(s.Value) < minOther || number.MatchString(s.Value)
-}
-
-// hidesNothing reports whether the value needs no mask even after its name.
-func (s *secret) hidesNothing() bool {
-	if len(s.Value) < minMasked || IsHarmless(s.Value) || place.MatchString(s.Value) || standIn.MatchString(s.Value) {
-		return true
-	}
-	isCertificate := strings.HasPrefix(s.Value, "-----BEGIN CERTIFICATE") && !strings.Contains(s.Value, "PRIVATE KEY")
-	if isCertificate || strings.Contains(s.Value, hidden) {
-		return true
-	}
-	return !s.IsCredential && s.isOrdinary()
-}
+var number = regexp.MustCompile(`^[0-9]+$`)
 
 // outranks reports whether s says more about a value than another secret with that value.
 func (s *secret) outranks(other *secret) bool {
-	if other.Origin != fromCluster {
-		return false
-	}
-	if s.Origin != fromCluster {
-		return true
+	isNamed := s.Origin != fromCluster
+	if isOtherNamed := other.Origin != fromCluster; isNamed != isOtherNamed {
+		return isNamed
 	}
 	return s.IsCredential && !other.IsCredential
 }

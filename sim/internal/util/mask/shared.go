@@ -86,15 +86,3 @@ func (f *sharedFile) news() (entries []sharedEntry) {
 	}
 	return entries
 }
-
-// ShareVariables tells the other processes of the command the values of this one's variables. They need that if a program
-// between them, such as make, has set some.
-func ShareVariables() {
-	mutex.Lock()
-	defer mutex.Unlock()
-	for _, s := range known.index.pending {
-		if s.Origin == fromVariable {
-			known.shared.put(sharedEntry{Secret: s})
-		}
-	}
-}

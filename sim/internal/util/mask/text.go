@@ -36,7 +36,7 @@ func Text(text string) string {
 	if !known.update() {
 		return text
 	}
-	return known.index.replaceCut(known.replace(text, known.inReport))
+	return known.replaceCut(known.replace(text, known.inReport))
 }
 
 // inReport does not name a flag that has had another value too, because Restore would return the first one.
@@ -59,7 +59,7 @@ func Foreign(text string) string {
 	mutex.Lock()
 	defer mutex.Unlock()
 	return wholeWord.ReplaceAllStringFunc(text, func(w string) string {
-		if s := known.secrets[w]; s != nil && !known.isPublic(s) {
+		if s := known.secrets[w]; s != nil && s.IsCredential && !known.isPublic(s) {
 			return known.inReport(s, "")
 		}
 		return w

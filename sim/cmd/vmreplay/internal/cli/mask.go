@@ -16,7 +16,6 @@ func (a *App) maskSecrets(args []string) {
 	}
 	switch command {
 	case wire.HostCommand: // the streams are those of a test binary, as under go test
-		mask.ShareVariables()
 	case explore.WorkerCommand, explore.TestCommand: // another process decodes standard output
 		a.Err = stderr
 	default:

@@ -30,16 +30,36 @@ type planting struct {
 	// inputs are the files in which the test has planted a secret.
 	inputs    map[string]bool
 	variables []string
+	// seen holds all that search has looked at.
+	seen bytes.Buffer
 }
 
 func newPlanting(t *testing.T, dir string) *planting {
 	return &planting{t: t, dir: dir, random: rand.New(rand.NewPCG(1, 2)), cores: map[string]string{}, inputs: map[string]bool{}}
 }
 
-// secret returns a new value, which ends with characters that formats escape.
+// secret returns a new value, which may end with characters that formats escape.
 func (p *planting) secret(place string) string {
-	p.cores[place] = fmt.Sprintf("dummy%010x", p.random.Int64N(1<<40))
-	return p.cores[place] + []string{"", "+/z", "&z", "_z"}[p.random.IntN(4)]
+	const letters, digits = "abcdefghijklmnopqrstuvwxyz", "123456789"
+	switch p.random.IntN(4) {
+	case 0:
+		return p.drawn(place, letters, 9)
+	case 1:
+		return p.drawn(place, digits, 12)
+	case 2:
+		return "https://hooks.example/services/" + p.drawn(place, letters, 10)
+	}
+	return p.drawn(place, letters+digits, 15) + []string{"+/z", "&z", "_z"}[p.random.IntN(3)]
+}
+
+// drawn returns a new secret that consists of some characters.
+func (p *planting) drawn(place, characters string, length int) string {
+	core := make([]byte, length)
+	for i := range core {
+		core[i] = characters[p.random.IntN(len(characters))]
+	}
+	p.cores[place] = string(core)
+	return p.cores[place]
 }
 
 func (p *planting) plantFiles(files map[string]string) {
@@ -71,6 +91,9 @@ var encodedWord = regexp.MustCompile(`[\w+/-]{16,}`)
 // search also looks into base64 at each alignment, the data of pages, journals and archives.
 func (p *planting) search(where string, data []byte, depth int) {
 	p.t.Helper()
+	if depth < 2 {
+		p.seen.Write(data)
+	}
 	for place, core := range p.cores {
 		if at := bytes.Index(data, []byte(core)); at >= 0 {
 			p.t.Errorf("%s has the secret of %s: %q", where, place, data[max(at-80, 0):min(at+40, len(data))])
@@ -223,18 +246,34 @@ import (
 	"encoding/base64"
 	"flag"
 	"os"
+	"strings"
 	"testing"
 )
 
 var password = flag.String("password", "", "")
 
+// used returns values that reach the suite in each way.
+func used(t *testing.T) (all string) {
+	text, _ := os.ReadFile("settings.txt")
+	set, scoped, _ := strings.Cut(string(text), " ")
+	os.Setenv("COLOUR", set)
+	t.Setenv("FLAVOUR", scoped)
+	for _, variable := range os.Environ() {
+		if strings.HasPrefix(variable, "SHOP_") {
+			all += variable + " "
+		}
+	}
+	return all + set + " " + scoped + " " + os.Getenv("REGION") + " "
+}
+
 func TestSell(t *testing.T) {
+	values := used(t)
 	var o Office
 	done := make(chan bool)
 	go func() { o.Sell(); done <- true }()
 	o.Sell()
 	<-done
-	if all := os.Getenv("API_TOKEN") + " " + *password; o.Sold() != 2 && *password != "" {
+	if all := values + os.Getenv("API_TOKEN") + " " + *password; o.Sold() != 2 && *password != "" {
 		t.Errorf("%q %s\n::error::own", all, base64.StdEncoding.EncodeToString([]byte("a"+all)))
 	}
 }
@@ -247,12 +286,17 @@ func TestNoCommandForSuitesWritesASecret(t *testing.T) {
 		"go.mod": "module tickets\n\ngo 1.25\n", "tickets_test.go": leakingTest,
 		"tickets.go": contentOf(t, filepath.Join(goroutinesFixture, "testdata/tickets/tickets.go")),
 	})
-	p.variables = []string{"API_TOKEN=" + p.secret("a variable")}
+	p.plantFiles(map[string]string{"settings.txt": p.secret("os.Setenv") + " " + p.secret("t.Setenv")})
+	p.variables = []string{
+		"API_TOKEN=" + p.secret("a token"), "REGION=" + p.secret("os.Getenv"), "SHOP_SIGN=" + p.secret("os.Environ"),
+		"SHOP_MODULE=tickets", "SHOP_RESULT=failed", "SHOP_DELAY=250ms",
+	}
 	flag := " . -args -password=" + p.secret("a flag")
 	p.run(exitOK, "test --simulate"+allReports+flag)
 	p.run(exitOK, "test --simulate --shard 1/1 --out shards"+flag)
 	p.run(exitOK, "merge shards"+allReports)
-	output := p.run(exitFailed, "test --simulate --budget 20 --save --verbose"+allReports+flag, `masked-API_TOKEN-variable`)
+	output := p.run(exitFailed, "test --simulate --budget 20 --save --verbose"+allReports+flag, `masked-API_TOKEN-variable`,
+		`SHOP_MODULE=tickets SHOP_RESULT=failed SHOP_DELAY=250ms`)
 	if regexp.MustCompile(`(?m)^\s*::error::own`).MatchString(output) {
 		t.Errorf("the test's message has become a workflow command:\n%s", output)
 	}
@@ -266,11 +310,23 @@ func TestNoCommandForSuitesWritesASecret(t *testing.T) {
 // Only the process that hosts the suite sees its Secrets.
 func TestASuitesSecretStaysOutOfItsPage(t *testing.T) {
 	p := newPlanting(t, t.TempDir())
-	token, flag := p.secret("a variable"), p.secret("a flag")
+	const letters = "abcdefghijklmnopqrstuvwxyz"
+	p.plantFiles(map[string]string{".env": "REGISTRY_TOKEN=" + p.secret("a .env file"), "pin": p.drawn("a Secret", "123456789", 12)})
+	variables := []string{
+		"API_TOKEN=" + p.secret("a token"), "DB_PASSWORD=" + p.drawn("a word", letters, 9), "DBPASS=" + p.drawn("an unusual name", letters+"-123", 16),
+		"SLACK_WEBHOOK_URL=https://hooks.example/services/T0/B0/" + p.drawn("a URL", letters, 10),
+		"ENV_FILE=" + filepath.Join(p.dir, ".env"), "PIN_FILE=" + filepath.Join(p.dir, "pin"),
+	}
+	ordinary := []string{"PULL_POLICY=IfNotPresent", "SHOP_PORT=8443", "SHOP_NAMESPACE=kube-node-lease"}
 	reports := strings.ReplaceAll(strings.TrimSpace(allReports), "out/", p.dir+"/")
-	args := append(strings.Fields(reports), "./testdata/tokensaved", "-args", "-password="+flag)
-	vmreplayTest(t, suiteFixture, args...).with("API_TOKEN=" + token).expect(exitOK)
+	args := append(strings.Fields(reports), "./testdata/tokensaved", "-args", "-password="+p.secret("a flag"))
+	vmreplayTest(t, suiteFixture, args...).with(append(variables, ordinary...)...).expect(exitOK)
 	p.run(exitOK, "version")
+	for _, variable := range append(ordinary, "DBPASS=masked-DBPASS-variable", "REGISTRY_TOKEN=masked-secret") {
+		if want := strings.Replace(variable, "=", " is ", 1); !bytes.Contains(p.seen.Bytes(), []byte(want)) {
+			t.Errorf("want %q in the page", want)
+		}
+	}
 }
 
 func TestHostileTextStaysText(t *testing.T) {

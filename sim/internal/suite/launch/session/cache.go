@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/resultcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // MayUseCache reports whether a go test command with some variables may take results from the cache.
@@ -32,7 +33,7 @@ func (r SuiteRecord) ForCache() SuiteRecord {
 // AddCached adds the JSON of a result of ForCache to the runs of a go test command.
 func (s *TestSession) AddCached(text []byte, command *GoTestRecord) error {
 	var r SuiteRecord
-	err := json.Unmarshal(text, &r)
+	err := json.Unmarshal(mask.Restore("the cached result", text), &r)
 	if err != nil || r.Traced == nil {
 		return errors.New("expected the result of a suite in vmreplay's cache, found a damaged one: run go clean -testcache")
 	}

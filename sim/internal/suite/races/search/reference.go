@@ -26,7 +26,7 @@ func (runs referenceRuns) reference(t *loop.T) *suite.SuiteResult {
 	s := runs.search
 	run := func(tests []string) *suite.SuiteResult {
 		s.rounds.tests = tests
-		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil, ReportsVariables: true}
+		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
 		return runs.withoutSlowTests(t, suite.FaultPlan{SearchSettings: settings, KeepsPassed: true})
 	}
 	g := s.options.Goal

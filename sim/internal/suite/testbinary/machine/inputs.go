@@ -54,7 +54,8 @@ type InputLog struct {
 	written []string // sorted
 }
 
-// RecordInputs starts the log, unless path is "". If the log cannot be written whole, there is no file.
+// RecordInputs starts the log, unless path is "". If the log cannot be written whole, there is no file. It must follow
+// ReportVariables.
 func RecordInputs(path string) {
 	if path == "" {
 		return
@@ -67,7 +68,11 @@ func RecordInputs(path string) {
 	l.tempDirs = []string{filepath.Clean(os.TempDir()), withoutLinks(os.TempDir())}
 	l.add(wire.OwnFolder, os.TempDir())
 	SetTestLogger(l)
-	getenvHook = func(name string) { l.add(wire.ReadsVariable, name) }
+	reportRead := getenvHook
+	getenvHook = func(name string) {
+		l.add(wire.ReadsVariable, name)
+		reportRead(name)
+	}
 	fileUseHook = l.addUse
 	began := fileClockNow()
 	showsTimesHook = func(info syscall.Stat_t) {

@@ -28,8 +28,13 @@ type JournalEntry struct {
 	// IsolatedUse is a StartedProgram or a PrivateChange, and needs SearchSettings.IsIsolated. It is written for the first of
 	// them in each test, and has no Test if none was running.
 	IsolatedUse *Remark `json:",omitempty"`
-	// Variable has no Test. It names a variable of the environment at its first read, if SearchSettings.ReportsVariables is set.
+	// Variable has no Test. It names a variable of the environment at its first read.
 	Variable string `json:",omitempty"`
+	// SetVariable has no Test. It is NAME=value for a variable that the suite sets, for itself or for a program. The text is
+	// quoted as in Go, because a string of JSON cannot hold binary data.
+	SetVariable string `json:",omitempty"`
+	// ListsVariables has no Test. It is written when the suite first takes all its variables, as it does to start a program.
+	ListsVariables bool `json:",omitempty"`
 	// Refusal says why the binary cannot be simulated. It is then the only entry.
 	Refusal string `json:",omitempty"`
 }

@@ -11,8 +11,6 @@ import (
 type SearchSettings struct {
 	// ReportsPlan makes the binary say which tests it is going to run, as it does in a plain run. That plan ignores Tests.
 	ReportsPlan bool `json:",omitempty"`
-	// ReportsVariables makes the binary name the variables of the environment that it reads.
-	ReportsVariables bool `json:",omitempty"`
 	// AsPlain keeps the timing of a plain run: no time passes for new CRDs, parallel tests resume at once, and ResyncAt has
 	// no effect.
 	AsPlain bool `json:",omitempty"`
