@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/util/envdigest"
 )
 
 // DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each
@@ -48,6 +49,8 @@ type Report struct {
 	Of     int   `json:"of"`
 	// Source is a hash of the code and the scenario that one shard has searched. Other reports have none.
 	Source string `json:"source,omitempty"`
+	// Variables are those that the suite of one shard has read. Other reports have none.
+	Variables envdigest.VariableDigests `json:"variables,omitempty"`
 	// Interrupted is true if the search ended before it used its budget.
 	Interrupted bool `json:"interrupted"`
 	// IsRedAsWritten reports that the reason was a failure without any added fault.

@@ -33,6 +33,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 		slices.SortFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.First, b.First) })
 		r.GroupByID()
 		r.Source = ""
+		r.Variables = nil
 	}
 	return out, nil
 }
@@ -52,6 +53,10 @@ func (r *Report) join(o *Report) error {
 		return fmt.Errorf("shards %s and %s searched different code or scenarios: expected the source %q, found %q: run all shards on one commit, with the same fixtures and variables",
 			joinInts(r.Shards), joinInts(o.Shards), r.Source, o.Source)
 	}
+	if err := r.Variables.Accepts(o.Variables); err != nil {
+		return fmt.Errorf("shards %s and %s: %w", joinInts(r.Shards), joinInts(o.Shards), err)
+	}
+	r.Variables = r.Variables.With(o.Variables)
 	if err := r.joinPlan(o); err != nil {
 		return err
 	}

@@ -94,7 +94,7 @@ type SuiteResult struct {
 	// Shortcuts holds those that the run has taken. It is nil unless wire.SearchSettings.AllowsShortcuts is set.
 	Shortcuts []wire.Shortcut `json:"-"`
 	// ReadVariables names the variables of the environment that the run has looked up.
-	ReadVariables []string `json:"-"`
+	ReadVariables []string `json:",omitempty"`
 	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
 	DataRaces []DetectedRace `json:"-"`
 	// DetectorOffset is how much of the detector's log DataRaces covers.

@@ -7,6 +7,7 @@
 //   - abridge joins and shortens lists for messages.
 //   - buildid identifies the content of an executable.
 //   - diskcache manages vmreplay's cache folder, and the temporary folder of a command.
+//   - envdigest lets the shards of a run compare variables without publishing their values.
 //   - filelock locks files and folders against other processes.
 //   - frozen remembers what has been computed from an OpenAPI schema.
 //   - generated keeps a file up to date until the user edits it.

@@ -129,6 +129,7 @@ func (s *BuiltSearch) Conclude(ctx context.Context, reports []*races.SuiteReport
 			continue
 		}
 		s.Collectors[i].AddSearch(r, s.limits, ctx.Err() != nil, s.options.searchCommand)
+		s.Collectors[i].RecordVariables(r.ReadVariables, s.limits)
 		sayYields(&s.options, r)
 		s.Collectors[i].RecordDuration(s.took, s.limits)
 	}

@@ -40,7 +40,7 @@ func (p *process) takePart(g goargs.GoTestArgs, all []packages.GoListEntry, s pa
 	part.owned = shard.Owned(s, placed)
 	whole := s.InOrder(all)
 	kept := part.tested.InOrder(all)
-	record.Sharded = &session.ShardedCommand{Description: p.describe(g, whole), Placed: placed, Tested: kept}
+	record.Sharded = &session.ShardedCommand{Description: p.describe(g, whole), Placed: placed, Tested: kept, Env: p.Env}
 	record.Sharded.Sources = p.session.HashFurtherModules(placed)
 	if len(kept) < len(whole) { // otherwise the patterns stay, because they decide how go test prints
 		part.args.Packages = kept

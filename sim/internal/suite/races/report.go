@@ -93,6 +93,8 @@ type SuiteReport struct {
 	Advice []ControllerAdvice
 	// Specs names all Ginkgo specs of the suite, whatever the filters select.
 	Specs []string
+	// ReadVariables names the variables that the run without faults has looked up.
+	ReadVariables []string
 }
 
 // A SlowTest is a test that a search has set aside.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/envdigest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
@@ -49,6 +50,8 @@ type record struct {
 	Steps      []step         `json:"steps,omitempty"`
 	Work       []*workList    `json:"work,omitempty"`
 	Tests      []testRow      `json:"tests,omitempty"`
+	// Variables are those of the shell that the tests have read. The files of earlier releases have none.
+	Variables envdigest.VariableDigests `json:"variables,omitempty"`
 
 	// path is the file from which the record was read.
 	path string
@@ -62,6 +65,8 @@ type identity struct {
 	Flags   string `json:"flags"`
 	Command string `json:"command,omitempty"`
 	Strict  bool   `json:"strict,omitempty"`
+	// CommandDigest is that of Command without masks.
+	CommandDigest string `json:"commandDigest,omitempty"`
 	// Commit is "" outside a git repository.
 	Commit string `json:"commit,omitempty"`
 	// Sources holds a hash of the Go files of each module, by its path.
@@ -93,6 +98,10 @@ type step struct {
 	Description string `json:"description"`
 	// MayBeRerun reports that the step follows a failure, so that the other shards need not have it.
 	MayBeRerun bool `json:"mayBeRerun,omitempty"`
+	// Digest is that of Description without masks.
+	Digest string `json:"digest,omitempty"`
+	// Variables are those that the tests of the step have read.
+	Variables envdigest.VariableDigests `json:"variables,omitempty"`
 }
 
 // A workList names the pieces of a package that exactly one shard must run.

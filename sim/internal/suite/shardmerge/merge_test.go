@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/envdigest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
@@ -21,6 +22,13 @@ func soundShard(index int) *record {
 		Steps:    []step{{Description: "go test"}},
 		Work:     []*workList{{Package: "m/p", Planned: tests, Ran: tests[index-1 : index]}},
 	}
+}
+
+func stepsWithModes(digests ...string) (steps []step) {
+	for _, digest := range digests {
+		steps = append(steps, step{Description: "go test", Variables: envdigest.VariableDigests{"MODE": digest}})
+	}
+	return steps
 }
 
 func filesOf(t *testing.T, records ...*record) (files []string) {
@@ -45,7 +53,7 @@ func TestMergeIsGreenOnlyForAWholeRun(t *testing.T) {
 	}{
 		{"sound", func(_, _ *record) {}, verdict.Passed, "2 shards: 2 passed"},
 		{"without git", func(_, b *record) { b.Commit = "" }, verdict.Passed, "exactly one"},
-		{"rerun", func(_, b *record) { b.Steps = append(b.Steps, step{"go test -run=B", true}) }, verdict.Passed, "exactly one"},
+		{"rerun", func(_, b *record) { b.Steps = append(b.Steps, step{Description: "go test -run=B", MayBeRerun: true}) }, verdict.Passed, "exactly one"},
 		{"failed", func(_, b *record) { b.Objections = failure }, verdict.Failed, "./p TestB: failed (shard 2/2)"},
 		{"failed before a step", func(a, b *record) {
 			a.Steps = append(a.Steps, step{Description: "go test -race"})
@@ -72,6 +80,22 @@ func TestMergeIsGreenOnlyForAWholeRun(t *testing.T) {
 		{"command", func(_, b *record) { b.Command = "make" }, verdict.Rejected, "expected the command"},
 		{"commit", func(_, b *record) { b.Commit = "def" }, verdict.Rejected, "expected the commit"},
 		{"code", func(_, b *record) { b.Sources["m"] = "2" }, verdict.Rejected, "expected Go files of m"},
+		{"variable", func(a, b *record) {
+			a.Variables = envdigest.VariableDigests{"MODE": "1a2b", "ZONE": "unset"}
+			b.Variables = envdigest.VariableDigests{"MODE": "3c4d"}
+		}, verdict.Rejected, "other values of MODE:"},
+		{"variable of one step", func(a, b *record) {
+			a.Steps = stepsWithModes("1a2b", "3c4d")
+			b.Steps = stepsWithModes("1a2b", "5e6f")
+		}, verdict.Rejected, "go test: expected the tests of all shards to read the same variables"},
+		{"a value for each step", func(a, b *record) {
+			a.Steps = stepsWithModes("1a2b", "3c4d")
+			b.Steps = stepsWithModes("1a2b", "3c4d")
+		}, verdict.Passed, "exactly one"},
+		{"masked in one shard", func(a, b *record) {
+			a.Steps = []step{{Description: "go test -zone=masked-ZONE-variable", Digest: "1a2b"}}
+			b.Steps = []step{{Description: "go test -zone=north", Digest: "1a2b"}}
+		}, verdict.Passed, "exactly one"},
 		{"step", func(_, b *record) { b.Steps = append(b.Steps, b.Steps...) }, verdict.Rejected, `expected shard 1/2 to run "go test"`},
 	} {
 		a := soundShard(1)

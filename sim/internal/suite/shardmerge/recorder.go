@@ -1,6 +1,7 @@
 package shardmerge
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/util/envdigest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
@@ -32,6 +34,7 @@ type Options struct {
 type ShardRecorder struct {
 	record
 	out, workDir string
+	job          envdigest.ShardJob
 }
 
 // Begin writes the file of an unfinished shard. It hashes the code now, because the tests or a Makefile may write Go files.
@@ -46,6 +49,8 @@ func Begin(ctx context.Context, o Options, scope packages.ShardScope, command []
 		Commit: commitOf(ctx, workDir), Sources: map[string]string{},
 	}
 	module := suite.ModuleOf(userfile.RealPath(workDir))
+	r.CommandDigest = digestOf(r.Command)
+	r.job = envdigest.ShardJob{Index: scope.Index, Count: scope.Count, Checkout: cmp.Or(module.Dir, workDir)}
 	r.Sources[module.Path] = source.Digest(module.Dir)
 	if r.Commit != "" {
 		r.Fixtures = digestFixtures(ctx, module.Dir)
@@ -104,7 +109,7 @@ func (r *ShardRecorder) Finish(s *FinishedShard) (string, error) {
 			Detail: run.Detail, VirtualSeconds: run.VirtualSeconds, Checks: run.Checks,
 		})
 	}
-	r.addCommands(s.Records.Commands)
+	r.addCommands(s.Records)
 	r.addRuns(s.Records.Runs)
 	r.addFindings(s.Records, s.Replayed)
 	r.sortWork()

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/envdigest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // readSet returns the records in the order of their shards. It fails unless they are all shards of one run, each given once.
@@ -46,11 +49,15 @@ type property struct {
 func (r *record) accepts(other *record) error {
 	const sameFlags = "give all shards the same command line"
 	const sameCode = "run all shards on one commit"
+	command := other.Command
+	if isSameText(r.Command, r.CommandDigest, other.Command, other.CommandDigest) {
+		command = r.Command
+	}
 	properties := []property{
 		{"a shard count of", fmt.Sprint(r.Count), fmt.Sprint(other.Count), "remove the files of earlier runs"},
 		{"the version", r.Version, other.Version, "run all shards with one vmreplay, on one platform"},
 		{"the flags", r.Flags, other.Flags, sameFlags},
-		{"the command", r.Command, other.Command, sameFlags},
+		{"the command", r.Command, command, sameFlags},
 		{"the commit", cmp.Or(r.Commit, other.Commit), cmp.Or(other.Commit, r.Commit), sameCode},
 	}
 	for _, module := range slices.Sorted(maps.Keys(r.Sources)) {
@@ -70,7 +77,7 @@ func (r *record) accepts(other *record) error {
 	if r.Index == other.Index {
 		return fmt.Errorf("%s is given twice", r.name())
 	}
-	return cmp.Or(r.checkStepsOf(other), other.checkStepsOf(r))
+	return cmp.Or(r.checkStepsOf(other), other.checkStepsOf(r), r.checkVariablesOf(other))
 }
 
 // checkStepsOf returns an error if this shard has passed without a step of another one. A shard that has not passed may have
@@ -79,19 +86,41 @@ func (r *record) checkStepsOf(other *record) error {
 	if !r.HasEnded || len(r.Objections) > 0 {
 		return nil
 	}
-	made := map[string]int{}
-	for _, s := range r.Steps {
-		made[s.Description]++
-	}
-	for _, s := range other.Steps {
-		if s.MayBeRerun {
-			continue
-		}
-		made[s.Description]--
-		if made[s.Description] < 0 {
+	for i, partner := range r.partnersOf(other) {
+		if s := other.Steps[i]; partner == nil && !s.MayBeRerun {
 			return fmt.Errorf("expected %s to run %q as %s does, found that it has not: give all shards the same packages, flags and variables",
 				r.name(), s.Description, other.name())
 		}
 	}
 	return nil
+}
+
+// partnersOf returns, for each step of another shard, the same step of this one, or nil. Equal steps pair up in their order.
+// A rerun gets no partner.
+func (r *record) partnersOf(other *record) []*step {
+	partners := make([]*step, len(other.Steps))
+	free := slices.Clone(r.Steps)
+	for i, s := range other.Steps {
+		at := slices.IndexFunc(free, func(own step) bool { return isSameText(own.Description, own.Digest, s.Description, s.Digest) })
+		if at >= 0 && !s.MayBeRerun {
+			partners[i] = new(free[at])
+			free = slices.Delete(free, at, at+1)
+		}
+	}
+	return partners
+}
+
+// digestOf returns the digest of a command line, which may hold secrets.
+func digestOf(text string) string {
+	if text == "" {
+		return ""
+	}
+	return envdigest.Of("command line", text)
+}
+
+// isSameText compares the command lines of two shards. Only the shard whose tests have read a variable masks its value.
+func isSameText(text, digest, otherText, otherDigest string) bool {
+	isMasked := mask.HasStandIn(text) || mask.HasStandIn(otherText)
+	hasSameDigest := digest != "" && digest == otherDigest
+	return text == otherText || (isMasked && hasSameDigest)
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/envdigest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -30,13 +32,17 @@ func (r *ShardRecorder) listOf(importPath, variant string) *workList {
 	return list
 }
 
-func (r *ShardRecorder) addCommands(commands []session.GoTestRecord) {
+func (r *ShardRecorder) addStep(description string, mayBeRerun bool, variables envdigest.VariableDigests) {
+	r.Steps = append(r.Steps, step{Description: description, MayBeRerun: mayBeRerun, Digest: digestOf(description), Variables: variables})
+}
+
+func (r *ShardRecorder) addCommands(records *session.SessionRecords) {
 	hasFailed := false
-	for _, command := range commands {
+	for _, command := range records.Commands {
 		if command.Sharded == nil {
 			continue
 		}
-		r.Steps = append(r.Steps, step{Description: command.Sharded.Description, MayBeRerun: hasFailed})
+		r.addStep(command.Sharded.Description, hasFailed, r.variablesOfCommand(&command, records.Runs))
 		hasFailed = hasFailed || command.ExitCode != 0
 		for module, digest := range command.Sharded.Sources {
 			r.Sources[module] = cmp.Or(r.Sources[module], digest)
@@ -58,13 +64,17 @@ func (r *ShardRecorder) addRuns(runs []session.SuiteRecord) {
 	hasFailed := false
 	for i := range runs {
 		run := &runs[i]
+		var variables envdigest.VariableDigests
+		if run.Invocation == "" && run.Traced != nil {
+			variables = r.noteVariables(variablesOf(run), run.Traced.Env)
+		}
 		if run.Share == nil {
 			continue
 		}
 		process := run.Args.GinkgoProcess()
 		isFirstProcess := process == nil || process.Index == 0 // the number of processes follows the machine
 		if run.Invocation == "" && isFirstProcess {
-			r.Steps = append(r.Steps, step{Description: r.describeRun(run), MayBeRerun: hasFailed})
+			r.addStep(r.describeRun(run), hasFailed, variables)
 		}
 		hasFailed = hasFailed || !run.Passed()
 		r.addTests(run, wire.GoTest, run.Share.GoTests)
@@ -135,6 +145,7 @@ func (r *ShardRecorder) sortWork() {
 		list.Planned = slices.Compact(list.Planned)
 		slices.Sort(list.Ran)
 		list.Ran = slices.Compact(list.Ran)
+		mask.PublicWithin(list.Planned...) // the shard that runs a test may not know this shard's Secrets
 	}
 	slices.SortFunc(r.Work, func(a, b *workList) int {
 		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Variant, b.Variant))

@@ -86,10 +86,48 @@ func TestShardsRunEachPackageAndTestOnce(t *testing.T) {
 	if namesThatRan(again) != namesThatRan(outputs[failing-1]) {
 		t.Errorf("two runs of a shard differ:\n%s%s", outputs[failing-1], again)
 	}
+	vmreplay(t, out, "merge", ".").expect(exitBadInput, `found other values of FAILS: `)
+	vmreplayTest(t, dir, fmt.Sprintf("--shard=%d/2", 3-failing), "--out="+out, "--divide=./...", "-v", "./...").with("FAILS=b2").expect(exitOK)
 	vmreplay(t, out, "merge", ".", "--report=junit="+junit).expect(exitFailed, fmt.Sprintf(`^./large TestB/two: failed \(shard %d/2\)`, failing), `4 passed, 1 failed`)
 	if text := contentOf(t, junit); !strings.Contains(text, "planted") {
 		t.Errorf("expected the message of the failure in the report, found\n%s", text)
 	}
+}
+
+// The whole run fails in either mode, and each shard passes in one of them.
+func TestMergeRefusesShardsWhoseTestsReadOtherValues(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{
+		"a": `if os.Getenv("MODE") == "dummy-a" { t.Fatal("broken in this mode") }; _ = os.Getenv("SCRATCH") + os.Getenv("SHARD")`,
+		"b": `if os.Getenv("MODE") == "dummy-b" { t.Fatal("broken in this mode") }; _ = os.Getenv("SCRATCH") + os.Getenv("SHARD")`,
+	})
+	shard := func(index int, mode string, args ...string) testRun {
+		job := []string{"MODE=dummy-" + mode, "SCRATCH=" + t.TempDir(), fmt.Sprint("SHARD=", index), fmt.Sprint("RUNNER=runner-", 7*index)}
+		return vmreplayTest(t, dir, append(args, fmt.Sprintf("--shard=%d/2", index), "./a", "./b")...).with(job...)
+	}
+	const refusal = `found other values of MODE: `
+	for _, mode := range []string{"--simulate", "--simulate=false"} {
+		out := t.TempDir()
+		shard(1, "c", mode, "--out="+out).expect(exitOK)
+		shard(2, "c", mode, "--out="+out).expect(exitOK)
+		vmreplay(t, out, "merge", ".").expect(exitOK)
+		shard(2, "d", mode, "--out="+out).expect(exitOK)
+		vmreplay(t, out, "merge", ".").expect(exitBadInput, refusal)
+		if text := contentOf(t, filepath.Join(out, "2-of-2.tests.json")); strings.Contains(text, "dummy") {
+			t.Errorf("expected no value in the shard's file, found\n%s", text)
+		}
+	}
+
+	out := t.TempDir()
+	for name, run := range map[string]func(...string) testRun{
+		"1.json":     func(args ...string) testRun { return shard(1, "c", args...) },
+		"2.json":     func(args ...string) testRun { return shard(2, "c", args...) },
+		"other.json": func(args ...string) testRun { return shard(2, "d", args...) },
+	} {
+		report, _ := run("--simulate", "--budget=2", "--format=json").expect(exitOK)
+		write(t, out, map[string]string{name: report})
+	}
+	vmreplay(t, out, "merge", "1.json", "2.json").expect(exitOK)
+	vmreplay(t, out, "merge", "1.json", "other.json").expect(exitBadInput, refusal)
 }
 
 func TestOnlyMergeJudgesAFilterAndStrict(t *testing.T) {

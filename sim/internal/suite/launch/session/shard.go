@@ -22,6 +22,8 @@ type ShardedCommand struct {
 	Placed      []packages.Placement
 	// Tested holds the import paths that this shard has kept.
 	Tested []string
+	// Env holds the variables of the command. It must stay in the session's private folder.
+	Env []string
 	// Sources holds a hash of the Go files of each module that this command is the first to reach, by the module's path.
 	Sources map[string]string `json:",omitempty"`
 }

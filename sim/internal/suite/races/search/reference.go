@@ -18,7 +18,11 @@ type referenceRuns struct{ search *suiteSearch }
 
 // choose returns the reference run, or nil if the search has ended.
 func (runs referenceRuns) choose(t *loop.T) *suite.SuiteResult {
-	return runs.withinFocus(t, runs.withoutFatalTests(t, runs.reference(t)))
+	r := runs.withinFocus(t, runs.withoutFatalTests(t, runs.reference(t)))
+	if r != nil {
+		runs.search.ReadVariables = r.ReadVariables
+	}
+	return r
 }
 
 // reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
