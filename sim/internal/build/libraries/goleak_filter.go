@@ -7,21 +7,29 @@ import (
 
 var goleakFilter = &patch.Patch{
 	Name:       "goleak-filter",
-	Purpose:    "keeps goleak from reporting the goroutines of the simulation",
+	Purpose:    "keeps goleak from reporting the goroutines of the simulation, and lets it see those of connections",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.LeakChecks,
 	Audience:   patch.OnlySuites,
 	Module:     "go.uber.org/goleak",
 	Edits: []patch.SourceEdit{
-		patch.Func("options.go", "opts.filter").Prepend(`
-			if vmreplayOwns != nil && vmreplayOwns(s.Full()) {
-				return true
-			}`),
+		patch.Func("internal/stack/stacks.go", "getStacks").Replace(`getStackBuffer(all)`, `vmreplayEdited(getStackBuffer(all))`),
 	},
 	Adds: map[string]string{
-		"vmreplay_options.go": `package goleak
-
-var vmreplayOwns func(stack string) bool
-`,
+		"internal/stack/vmreplay_stacks.go": "package stack\n" + leakCheckHooks,
 	},
 }
+
+// leakCheckHooks is the code that each checker of leaked goroutines gets.
+const leakCheckHooks = `
+var vmreplayLinked = true
+
+var vmreplayEdit func(dump []byte) []byte
+
+func vmreplayEdited(dump []byte) []byte {
+	if vmreplayEdit == nil {
+		return dump
+	}
+	return vmreplayEdit(dump)
+}
+`

@@ -7,32 +7,16 @@ import (
 
 var gomegaLeaks = &patch.Patch{
 	Name:       "gomega-leaks",
-	Purpose:    "keeps Gomega's gleak from reporting the goroutines of the simulation",
+	Purpose:    "keeps Gomega's gleak from reporting the goroutines of the simulation, and lets it see those of connections",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.LeakChecks,
 	Audience:   patch.OnlySuites,
 	Module:     gomega,
 	Package:    "gleak/goroutine",
 	Edits: []patch.SourceEdit{
-		patch.Func("gleak/goroutine/goroutine.go", "Goroutines").Prepend(`
-			if vmreplayOwns != nil {
-				return vmreplayOfSuite(goroutines(true))
-			}`),
+		patch.Func("gleak/goroutine/goroutine.go", "goroutines").Replace(`stacks(all)`, `vmreplayEdited(stacks(all))`),
 	},
 	Adds: map[string]string{
-		"gleak/goroutine/vmreplay_goroutine.go": `package goroutine
-
-var vmreplayOwns func(stack string) bool
-
-// vmreplayOfSuite keeps the first goroutine in any case, because that is the caller.
-func vmreplayOfSuite(all []Goroutine) (kept []Goroutine) {
-	for i, g := range all {
-		if i == 0 || !vmreplayOwns(g.Backtrace) {
-			kept = append(kept, g)
-		}
-	}
-	return kept
-}
-`,
+		"gleak/goroutine/vmreplay_goroutine.go": "package goroutine\n" + leakCheckHooks,
 	},
 }

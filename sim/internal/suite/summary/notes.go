@@ -49,9 +49,6 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if suite.Subjects(r.Remarks, wire.SharedSetUp) != nil {
 		add("one process ran all specs, because separate simulations cannot share what SynchronizedBeforeSuite starts")
 	}
-	if suite.Subjects(r.Remarks, wire.LeakCheck) != nil && !r.NoCluster {
-		add("goleak and gleak cannot see a leaked connection to the API server, because a simulated request opens none")
-	}
 	if suite.Subjects(r.Remarks, wire.DirectEtcd) != nil {
 		add("the suite connects to envtest's etcd, which the simulation lacks")
 	}

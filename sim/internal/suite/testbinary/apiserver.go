@@ -34,6 +34,8 @@ type apiServer struct {
 	clientCAs *x509.CertPool
 	// clients caches shortcut by TLS configuration.
 	clients map[*tls.Config]http.RoundTripper
+	// hasServedConnection reports that some request has taken no shortcut.
+	hasServedConnection bool
 }
 
 // listen serves HTTPS in the in-memory network, with the certificates that the flags name.
@@ -68,6 +70,17 @@ func (s *apiServer) listen(flags wire.ServerFlags) error {
 	return nil
 }
 
+// stopListening refuses further requests over connections, and lets the open watches go on. The engine refuses the requests that
+// take the shortcut.
+func (s *apiServer) stopListening() {
+	if !s.hasServedConnection {
+		return
+	}
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	_ = s.server.Shutdown(ended) // the error says that a watch is still open
+}
+
 func (s *apiServer) trusts(user *x509.Certificate) bool {
 	_, err := user.Verify(x509.VerifyOptions{Roots: s.clientCAs, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
 	return err == nil
@@ -77,6 +90,7 @@ const unauthorized = `{"kind":"Status","apiVersion":"v1","metadata":{},"status":
 
 // ServeHTTP serves the requests that take no shortcut.
 func (s *apiServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.hasServedConnection = true
 	c := &client{server: s}
 	if chain := r.TLS.PeerCertificates; len(chain) > 0 {
 		c.user = chain[0]

@@ -124,7 +124,7 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 	return func(timeout time.Duration) bool {
 		patched.EnterSimulator()
 		defer patched.LeaveSimulator()
-		hasEnded := stopping.wait(timeout)
+		hasEnded := stopping.wait(timeout, s.stopListening)
 		delete(c.servers, address.Port())
 		s.server.Close()
 		stopping.finish()

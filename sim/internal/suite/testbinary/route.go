@@ -16,7 +16,8 @@ import (
 )
 
 // route returns the RoundTripper for a request to this server, or nil to leave the request to its Transport. A client must
-// see what it normally would, so only a request for which the Transport makes no difference takes the shortcut.
+// see what it normally would, so only a request for which the Transport makes no difference takes the shortcut. A check for leaked
+// goroutines sees those of every connection.
 func (s *apiServer) route(t *http.Transport, r *http.Request) http.RoundTripper {
 	switch {
 	case r.Header[wire.HeaderActor] != nil: // the labeller below has passed the request on
@@ -26,7 +27,7 @@ func (s *apiServer) route(t *http.Transport, r *http.Request) http.RoundTripper 
 	}
 	patched.EnterSimulator()
 	defer patched.LeaveSimulator()
-	if needsConnection(t) || tracesConnection(httptrace.ContextClientTrace(r.Context())) {
+	if mayCheckLeaks() || needsConnection(t) || tracesConnection(httptrace.ContextClientTrace(r.Context())) {
 		return &labeller{server: s, next: t}
 	}
 	return s.shortcut(t.TLSClientConfig, r.URL.Hostname())

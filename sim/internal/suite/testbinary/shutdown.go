@@ -51,8 +51,9 @@ func newShutdown(h *host, starting *wire.Server) *shutdown {
 	return s
 }
 
-// wait returns when the server has ended, or else false when envtest kills it after a timeout.
-func (s *shutdown) wait(timeout time.Duration) (hasEnded bool) {
+// wait returns when the server has ended, or else false when envtest kills it after a timeout. It calls stopListening if the server
+// has watches to wait for.
+func (s *shutdown) wait(timeout time.Duration, stopListening func()) (hasEnded bool) {
 	timeout = max(timeout, stopTime) // whether a real server ends sooner depends on the machine
 	waited := min(s.delay+stopTime, timeout)
 	time.Sleep(waited)
@@ -61,6 +62,9 @@ func (s *shutdown) wait(timeout time.Duration) (hasEnded bool) {
 	}
 	wasWatched := false
 	for waited < s.delay+s.drainTime && s.isWatched(waited-s.delay) {
+		if !wasWatched {
+			stopListening()
+		}
 		wasWatched = true
 		if s.host.stalls.HoldsGoroutine() { // that goroutine may be about to end the watches
 			timeout += drainPoll

@@ -145,13 +145,8 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		if s.Runner != "" {
 			installSpecOutput(settings+".output", s.Defaults)
 		}
-		checksLeaks := installLeakChecks()
-		installTests(h, func() {
-			if checksLeaks() {
-				h.Remark(wire.LeakCheck, "")
-			}
-			out.Do(stopProfile)
-		})
+		installLeakChecks()
+		installTests(h, func() { out.Do(stopProfile) })
 		machine.RecordInputs(s.InputLog)
 		patched.LeaveSimulator()
 		go func() { // not on this goroutine, whose panics the agent recovers

@@ -96,7 +96,6 @@ var realFixtures = []realFixture{
 			"TestContainerOutlivesAFailure", "TestFailsOnlyAtFirst", "TestMistakeInADirectCall", "TestMistakeInAName",
 			"TestMistakeInAPredicate", "TestNeedsAnotherServer", "TestNeedsWholeCluster", "TestRotation", "TestWorkloadClusterIsDown",
 		},
-		alone: []string{"TestLeftoverGoroutine"},
 		leftOut: map[string]string{
 			"TestCommittedCertificate":        "it needs a clock that shows 2021",
 			"TestDoesNotWait":                 "it has a race, which a real server decides at random",

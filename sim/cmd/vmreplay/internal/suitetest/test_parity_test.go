@@ -26,7 +26,7 @@ func TestTestHasTheVerdictsOfGoTest(t *testing.T) {
 
 func TestTestNamesWhatTheSimulationLacks(t *testing.T) {
 	prebuilt(t, suiteFixture, parity, "-test.v", "-test.run=Gleak|Goleak|AuditLog").expect(exitFailed,
-		`^--- PASS: TestGleak`, `1 passed, 2 failed`, `cannot see a leaked connection to the API server`, `ignores --audit-log-path`)
+		`^--- PASS: TestGleak`, `^--- PASS: TestGoleakSeesUnclosedConnection`, `3 passed, 1 failed`, `ignores --audit-log-path`)
 }
 
 func TestTestChoosesTheVersionOfKubernetes(t *testing.T) {

@@ -221,7 +221,6 @@ const (
 	SharedPort      RemarkKind = "shared-port"      // an address on which the suite cannot listen, because another address has the port
 	ExistingCluster RemarkKind = "existing-cluster" // no subject
 	SharedSetUp     RemarkKind = "shared-set-up"    // no subject: the first process of ginkgo -p must run all specs
-	LeakCheck       RemarkKind = "leak-check"       // no subject: the suite has looked for leaked goroutines
 	DetectorReport  RemarkKind = "data-race"        // no subject: the race detector has made a report in a plain run
 	DirectEtcd      RemarkKind = "etcd"             // no subject: the suite has tried to connect to etcd
 	WatchedAtStop   RemarkKind = "watched-at-stop"  // no subject: envtest has killed a kube-apiserver that waited for a watch
