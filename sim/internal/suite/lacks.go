@@ -11,10 +11,12 @@ import (
 )
 
 // A TestLack is what the simulation has refused a test, and go test might not have. Such a test has no verdict unless it passes.
+// Nor does a pass count if the machine listens at a refused address, because the test has then taken another path than under go test.
 type TestLack struct {
 	// Test is the zero value for what runs outside the tests, such as TestMain.
 	Test      wire.Test
 	IsSkipped bool
+	HasPassed bool `json:",omitempty"`
 	Remarks   []wire.Remark
 }
 
@@ -24,6 +26,7 @@ var lacks = []struct {
 	text string
 }{
 	{wire.DirectEtcd, "a connection to envtest's etcd, which the simulation lacks"},
+	{wire.HiddenListener, "to reach *, where this machine listens, because a simulated suite and its programs have no network"},
 	{wire.NoNetwork, "to reach *, because a simulated suite has no network"},
 	{wire.ForeignAddress, "to listen on *, because a simulated suite lacks the addresses of your machine"},
 	{wire.SharedPort, "to listen on *, because only loopback addresses can share a port in a simulated suite"},
@@ -64,10 +67,35 @@ func (r *SuiteResult) SkipsForLack() (tests []wire.Test) {
 	return tests
 }
 
+// PassesForLack returns the tests that have passed after they were refused a listener of this machine.
+func (r *SuiteResult) PassesForLack() (tests []wire.Test) {
+	for _, l := range r.Lacks {
+		if l.HasPassed {
+			tests = append(tests, l.Test)
+		}
+	}
+	return tests
+}
+
+// HidesListener reports whether one of some remarks is the refusal of an address at which this machine listens.
+func HidesListener(remarks []wire.Remark) bool { return Subjects(remarks, wire.HiddenListener) != nil }
+
+// HidesListenerOutsideTests reports whether the run has such a refusal, for which no test lacks a verdict. That is so if the refusal
+// follows the last test, or if TestMain has run no test because of it.
+func (r *SuiteResult) HidesListenerOutsideTests() bool {
+	affectsTest := slices.ContainsFunc(r.Lacks, func(l TestLack) bool { return l.Test != wire.Test{} && HidesListener(l.Remarks) })
+	return !affectsTest && HidesListener(r.lacksOf(wire.Test{}))
+}
+
+// DependsOnListeners reports whether the result may change when a server starts or stops on this machine.
+func (r *SuiteResult) DependsOnListeners() bool {
+	return HidesListener(r.Remarks) || Subjects(r.Remarks, wire.NoListener) != nil
+}
+
 // NeedingNetwork names the tests that have not passed after they were refused the network.
 func (r *SuiteResult) NeedingNetwork() (names []string) {
 	for _, l := range r.Lacks {
-		if l.Test.Name != "" && Unreachable(l.Remarks) != "" && !slices.Contains(names, l.Test.Name) {
+		if l.Test.Name != "" && !l.HasPassed && Unreachable(l.Remarks) != "" && !slices.Contains(names, l.Test.Name) {
 			names = append(names, l.Test.Name)
 		}
 	}
@@ -95,7 +123,7 @@ func (r *SuiteResult) lacksOf(test wire.Test) []wire.Remark {
 	return r.Lacks[i].Remarks
 }
 
-// LackOf returns the clause that says what a test has lacked that has not passed, or "" if it has lacked nothing.
+// LackOf returns the clause that says what a test without a verdict has lacked, or "" if it has lacked nothing.
 func (r *SuiteResult) LackOf(test wire.Test) string {
 	remarks := r.lacksOf(test)
 	for _, l := range lacks {

@@ -19,6 +19,9 @@ var packetHook func(network string, local, remote net.Addr) (net.Conn, error)
 //go:linkname interfacesHook net.vmreplayInterfaces
 var interfacesHook func() ([]net.Interface, []net.Addr)
 
+// OnLostDatagram, if set, gets the destination of each datagram for which the program has no socket. The address may be nil.
+var OnLostDatagram func(to net.Addr)
+
 // maxDatagrams is how many unread datagrams a socket holds. Further ones are lost.
 const maxDatagrams = 256
 
@@ -144,6 +147,8 @@ func (c *packetConn) WriteTo(p []byte, to net.Addr) (int, error) {
 		case receiver.received <- datagram{slices.Clone(p), c.local}:
 		default:
 		}
+	} else if OnLostDatagram != nil {
+		OnLostDatagram(to)
 	}
 	return len(p), nil
 }

@@ -57,7 +57,8 @@ func enterViewAndExec() error {
 	if err := (namespaces{}).MoveIntoMemory(); err != nil {
 		return err
 	}
-	if err := view.isolate(); err != nil || len(command) == 0 {
+	// The command watches the attempts of its programs in the new network.
+	if err := view.isolate(1<<capNetAdmin | 1<<capNetRaw); err != nil || len(command) == 0 {
 		return err
 	}
 	if err := os.Chdir(dir); err != nil {
@@ -67,17 +68,19 @@ func enterViewAndExec() error {
 }
 
 // isolate prepares the new namespaces of the calling process, and gives up the privileges with which its programs could leave them.
-func (v *FileView) isolate() error {
+// inherited is the argument of dropPrivileges.
+func (v *FileView) isolate(inherited uint32) error {
 	namespaces{}.RaiseLoopback()
 	if err := v.enter(); err != nil {
 		return err
 	}
-	return dropPrivileges()
+	return dropPrivileges(inherited)
 }
 
 // dropPrivileges affects the programs that the calling thread executes. Root keeps the capabilities that apply only to the
-// view's files, network and processes, so that a test behaves as it does outside. Any other user keeps none.
-func dropPrivileges() error {
+// view's files, network and processes, so that a test behaves as it does outside. Any other user keeps only those among them
+// whose bits are set in inherited.
+func dropPrivileges(inherited uint32) error {
 	kept := []uintptr{capChown, capDACOverride, capFOwner, capFSetID, capKill, capSetGID, capSetUID, capNetBindService, capNetAdmin, capNetRaw}
 	for capability := range uintptr(64) {
 		if slices.Contains(kept, capability) {
@@ -93,9 +96,8 @@ func dropPrivileges() error {
 	if _, _, errno := syscall.RawSyscall(syscall.SYS_CAPGET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&sets)), 0); errno != 0 {
 		return os.NewSyscallError("capget", errno)
 	}
-	for i := range sets {
-		sets[i].inheritable = 0 // which also clears the ambient set
-	}
+	sets[0].inheritable &= inherited // which also limits the ambient set
+	sets[1].inheritable = 0
 	if _, _, errno := syscall.RawSyscall(syscall.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&sets)), 0); errno != 0 {
 		return os.NewSyscallError("capset", errno)
 	}
@@ -116,7 +118,7 @@ func namespaceChoices(base syscall.SysProcAttr) []*syscall.SysProcAttr {
 	asUser.UidMappings = []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}}
 	asUser.GidMappings = []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}}
 	// An overlay uses the first three capabilities of the process that has mounted it.
-	asUser.AmbientCaps = []uintptr{capChown, capDACOverride, capFOwner, capSetPCap, capNetAdmin, capSysAdmin}
+	asUser.AmbientCaps = []uintptr{capChown, capDACOverride, capFOwner, capSetPCap, capNetAdmin, capNetRaw, capSysAdmin}
 	if os.Geteuid() != 0 {
 		return []*syscall.SysProcAttr{&asUser}
 	}

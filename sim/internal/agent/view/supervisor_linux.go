@@ -83,7 +83,7 @@ func (namespaces) Supervise(args []string) {
 	status, _ := strconv.Atoi(args[0]) // start has formatted it
 	dir, path := args[1], args[2]
 	syscall.CloseOnExec(status)
-	if err := view.isolate(); err != nil {
+	if err := view.isolate(0); err != nil {
 		_, _ = syscall.Write(status, []byte("0 "+err.Error())) // fails if the operator has died
 		syscall.Exit(1)
 	}

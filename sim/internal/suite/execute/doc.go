@@ -6,6 +6,7 @@
 //
 //   - environment is the simulated cluster of one envtest.Environment.
 //   - recorder carries out a suite.FaultPlan: it records the operations of each test, and chooses their faults.
+//   - listeners tells whether the real machine listens at an address that the suite was refused.
 //   - probing takes the steps of a probe.
 //   - requestlog logs the requests of an environment, for the comparison with a real server.
 package execute

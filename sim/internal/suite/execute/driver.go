@@ -39,6 +39,7 @@ type driver struct {
 	recorder *recorder.RunRecorder // nil unless the case has a FaultPlan
 	probe    *probeLink            // nil unless that plan has a probe
 	work     workMeter
+	sockets  listenerWatch
 	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
 	outer        *engine.Engine
 	environments []*environment.SimulatedEnvironment // in the order of their starts
@@ -216,6 +217,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	if d.recorder != nil && len(e.Blocks) > 0 {
 		d.recorder.CountBlocks(e.Blocks)
 	}
+	d.sockets.observe(e.Sockets, &d.progress)
 	switch {
 	case e.Progress != nil:
 		d.clockAhead += e.Progress.ClockAhead

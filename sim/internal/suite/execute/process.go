@@ -16,6 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/listeners"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -77,6 +78,9 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 	confined := confine(cmd, c, s.Search, j)
 	s.PrivateFiles = confined.refusal != nil
 	s.Isolated = cmd.SysProcAttr != nil
+	if s.Isolated {
+		s.Network = listeners.Network()
+	}
 	s.Detector = detectorSettings(c, cmd.Environ(), j)
 	err := json.NewEncoder(j).Encode(s)
 	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name(), detectorVariable(s.Detector))

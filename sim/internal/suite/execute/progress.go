@@ -111,6 +111,9 @@ func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 	}
 	failsItself := end.State == wire.Failed && !a.partFailed
 	skipsItself := end.State == wire.Skipped && began
+	if end.State == wire.Passed && suite.HidesListener(p.remarksBefore(a)) {
+		p.Lacks = suite.WithLack(p.Lacks, suite.TestLack{Test: a.Test, HasPassed: true, Remarks: p.remarksBefore(a)})
+	}
 	if !failsItself && !skipsItself {
 		return
 	}
@@ -163,6 +166,18 @@ func (p *progress) remark(r wire.Remark) {
 	}
 	if isInSetUp {
 		p.setUpRemarks = withRemark(p.setUpRemarks, r)
+	}
+}
+
+// withdraw takes back some remarks for the tests that have not ended.
+func (p *progress) withdraw(remarks []wire.Remark) {
+	without := func(all []wire.Remark) []wire.Remark {
+		return slices.DeleteFunc(slices.Clone(all), func(r wire.Remark) bool { return slices.Contains(remarks, r) })
+	}
+	p.setUpRemarks = without(p.setUpRemarks)
+	for _, a := range p.active {
+		a.Remarks = without(a.Remarks)
+		a.ownRemarks = without(a.ownRemarks)
 	}
 }
 

@@ -49,6 +49,9 @@ func (c *cachedRun) update(s *session.TestSession, binary string, r *session.Sui
 	if c.slot == nil || r.StartedPrograms() || r.HidesSpecs() { // a hidden spec may be flaky
 		return
 	}
+	if r.DependsOnListeners() { // no key of the cache has the machine's sockets
+		return
+	}
 	if r.EarlierPasses > 0 { // the run has not had the command's seed
 		return
 	}

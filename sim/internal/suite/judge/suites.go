@@ -73,6 +73,8 @@ func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 		j.record.Set(item, verdict.Failed, "the test binary of "+run.Package+" has ended early, outside any test")
 	case failsOutsideTests:
 		j.record.Set(item, verdict.Failed, fmt.Sprintf("the test binary of %s ends with exit code %d, although no test has failed", run.Package, run.ExitCode))
+	case run.HidesListenerOutsideTests():
+		j.record.Set(item, verdict.Unfinished, reasonOfLack(run, "the test binary passes", wire.Test{}))
 	default:
 		j.record.Set(item, verdict.Passed, "")
 	}

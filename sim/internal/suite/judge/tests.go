@@ -100,6 +100,9 @@ func (t *testResults) enter(run *session.SuiteRecord, index int) {
 	for _, test := range run.SkipsForLack() {
 		t.record.Set(items.of(test), verdict.Unfinished, reasonOfLack(run, test.Name+" skips itself", test))
 	}
+	for _, test := range run.PassesForLack() {
+		t.record.Set(items.of(test), verdict.Unfinished, reasonOfLack(run, test.Name+" passes", test))
+	}
 	for _, test := range run.Unfinished { // the tests after it have not run, so no rerun of this one forgives it
 		item := repetitionOf(items.of(test))
 		if run.HasVerdict() {

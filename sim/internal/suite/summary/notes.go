@@ -61,7 +61,8 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if !hasFailureToExplain(r) { // otherwise the summary begins with these
 		notes = append(notes, serverGaps(r)...)
 	}
-	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() && r.SkipsForLack() == nil {
+	lacksVerdict := r.SkipsForLack() != nil || r.PassesForLack() != nil || r.HidesListenerOutsideTests()
+	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() && !lacksVerdict {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
 	}
 	if needs := suite.DescribeNetworkNeeds(r.NeedingNetwork()); needs != "" {

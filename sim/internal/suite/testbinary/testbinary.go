@@ -132,7 +132,9 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		installFinalizers()
 		h.workload = installWorkload(h.shortcuts, entries.Elapsed, func() { bubble.ReportProgress(env) })
 		n := network.Install(h, s.FirstPort)
-		machine.InstallPrograms(h, out, network.NewBridge(h, n, s.Isolated), func() { bubble.ReportProgress(env) })
+		h.network = n
+		bridge := network.NewBridge(h, n, s.Isolated, s.Network)
+		machine.InstallPrograms(h, out, bridge, func() { bubble.ReportProgress(env) })
 		machine.Install(h, s.Machine)
 		loops := queues.InstallLoops(h.shortcuts, func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) })
 		if s.Search != nil {
@@ -196,6 +198,8 @@ type host struct {
 	workload *workload
 	samples  *machine.Sampler
 	crds     crdFolder
+	// network is nil until its hooks are installed.
+	network *network.LoopbackNetwork
 	// probeStops is nil unless the run has a probe.
 	probeStops *probeStops
 	// planner is nil if the run belongs to a search.
@@ -232,6 +236,9 @@ func (h *host) tell(e wire.GuestEvent) error {
 	}
 	if e.Progress != nil || e.Failure != nil {
 		e.Blocks = h.takeBlocks()
+	}
+	if h.network != nil {
+		e.Sockets = h.network.TakeNews()
 	}
 	text, err := json.Marshal(e)
 	if err == nil {

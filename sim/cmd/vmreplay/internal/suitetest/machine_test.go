@@ -149,13 +149,13 @@ func TestASkipAfterARefusedConnectionIsNoVerdict(t *testing.T) {
 	run := func(tests string) testRun {
 		return simulatedPackage(t, "./testdata/skipsoffline", "-run="+tests).with("MOCK_ADDRESS=" + address)
 	}
-	for cached := range 2 {
-		run("Choice|Migration").expectCached(cached, exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* leave it out of --simulate`)
+	for range 2 { // the server may have stopped by the second run, so no cache answers
+		run("Choice|Migration").expectCached(0, exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* leave it out of --simulate`)
 	}
 	run("Choice").expect(exitOK)
 	run("Itself|Migration").expect(exitFailed)
 	afterSetUp := func(tests string) testRun {
-		return simulatedPackage(t, "./testdata/skipsoffline", "-short", "-run="+tests).with("SET_UP_ADDRESS=" + address)
+		return simulatedPackage(t, "./testdata/skipsoffline", "-short", "-run="+tests).with("SET_UP_ADDRESS=database.invalid:5432")
 	}
 	afterSetUp("Choice|Long").expect(exitOK)
 	afterSetUp("Long|Query").expect(exitInconclusive, `TestQuery skips itself`)

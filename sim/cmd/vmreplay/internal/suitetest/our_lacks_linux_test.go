@@ -40,9 +40,9 @@ func TestOurLackIsNoFailureOfATest(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := contentsOf(t, dir)
-		for tests, reason := range map[string]string{"Daemon": `gives \S+ private copies`, "HardLink": `changes original among private copies`} {
+		for tests, reason := range map[string]string{"Daemon": `daemon, where this machine listens`, "HardLink": `changes original among private copies.* leave it out of the search`} {
 			search := func() string {
-				out, _ := run(t, tests, "--budget=2").with("DAEMON="+socket).unprivileged().expect(exitInconclusive, reason, `leave it out of the search`)
+				out, _ := run(t, tests, "--budget=2").with("DAEMON="+socket).unprivileged().expect(exitInconclusive, reason)
 				return out
 			}
 			if first, second := search(), search(); first != second {

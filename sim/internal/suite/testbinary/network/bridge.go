@@ -28,12 +28,17 @@ type Bridge struct {
 	IsUsed bool
 	// wasOpened reports that the suite has started a program, which may have left a server behind.
 	wasOpened bool
+	// machine is nil unless the suite has a network namespace of its own.
+	machine *wire.MachineNetwork
 }
 
 // NewBridge returns a closed bridge. Only an isolated suite may connect to real ports, because on the host's loopback
 // interface such a port could belong to the user's cluster.
-func NewBridge(h journal.Remarker, n *LoopbackNetwork, isolated bool) *Bridge {
+func NewBridge(h journal.Remarker, n *LoopbackNetwork, isolated bool, machine wire.MachineNetwork) *Bridge {
 	b := &Bridge{host: h, network: n}
+	if isolated {
+		b.machine = &machine
+	}
 	n.dialProgram = func(ip net.IP, port int) net.Conn {
 		if !b.wasOpened {
 			return nil
@@ -43,7 +48,7 @@ func NewBridge(h journal.Remarker, n *LoopbackNetwork, isolated bool) *Bridge {
 			return nil
 		}
 		b.IsUsed = true
-		fd, err := newSocket(func(fd int) error { return syscall.Connect(fd, socketAddress(port)) })
+		fd, err := newSocket(syscall.AF_INET, func(fd int) error { return syscall.Connect(fd, socketAddress(port)) })
 		if err != nil {
 			return nil
 		}
@@ -55,6 +60,9 @@ func NewBridge(h journal.Remarker, n *LoopbackNetwork, isolated bool) *Bridge {
 // Open makes the real sockets match the in-memory listeners.
 func (b *Bridge) Open() {
 	b.wasOpened = true
+	if b.machine != nil {
+		b.network.programs.start(*b.machine, b.network.usedPaths)
+	}
 	if b.sockets == nil {
 		b.sockets = map[int]int{}
 	}
@@ -68,7 +76,7 @@ func (b *Bridge) Open() {
 		if _, has := b.sockets[port]; has {
 			continue
 		}
-		fd, err := newSocket(func(fd int) error {
+		fd, err := newSocket(syscall.AF_INET, func(fd int) error {
 			_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1) // on failure, Bind may fail
 			if err := syscall.Bind(fd, socketAddress(port)); err != nil {
 				return err
@@ -93,6 +101,7 @@ func (b *Bridge) Close() {
 // Accept forwards the connections that programs have opened.
 func (b *Bridge) Accept() {
 	b.Open()
+	b.network.programs.collect()
 	for port, socket := range b.sockets {
 		fd, _, err := syscall.Accept(socket)
 		if err != nil {
@@ -124,9 +133,9 @@ func (b *Bridge) forward(program net.Conn, port int) {
 	_, _ = io.Copy(program, suite)
 }
 
-// newSocket returns a TCP socket that does not block, or -1 if setUp fails.
-func newSocket(setUp func(fd int) error) (int, error) {
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+// newSocket returns a stream socket that does not block, or -1 if setUp fails.
+func newSocket(family int, setUp func(fd int) error) (int, error) {
+	fd, err := syscall.Socket(family, syscall.SOCK_STREAM, 0)
 	if err != nil {
 		return -1, err
 	}

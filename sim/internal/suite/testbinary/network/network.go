@@ -11,6 +11,7 @@ import (
 	"syscall"
 	_ "unsafe" // for go:linkname
 
+	memory "github.com/vmreplay/vmreplay/sim/internal/agent/network"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/journal"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -48,6 +49,8 @@ type LoopbackNetwork struct {
 	sharers []sharer
 	// usedPaths holds the Unix sockets that ever had a listener.
 	usedPaths map[string]bool
+	refusals  refusalLog
+	programs  programAttempts
 }
 
 // Install takes over the hooks of package net. It hands out free ports from firstPort on.
@@ -55,6 +58,8 @@ func Install(h journal.Remarker, firstPort int) *LoopbackNetwork {
 	n := &LoopbackNetwork{host: h, listenInMemory: listenHook, dialInMemory: DialHook, Open: map[int]bool{}, used: map[int]bool{}, nextPort: firstPort}
 	n.usedPaths = map[string]bool{}
 	n.addresses = map[int]net.IP{}
+	n.programs.log = &n.refusals
+	memory.OnLostDatagram = n.refusals.refuseDatagram
 	lookupHook = n.lookup
 	// A real socket belongs to no bubble, so a test may open one inside synctest.Test whose other end is outside.
 	listenHook = func(kind, address string) (l net.Listener, err error) {
@@ -122,6 +127,7 @@ func (n *LoopbackNetwork) listen(kind, address string) (net.Listener, error) {
 	}
 	n.Open[port], n.used[port] = true, true
 	n.addresses[port] = ip
+	n.refusals.serve(port)
 	if ip.IsLoopback() {
 		setAddress(l, ip, port)
 	}
@@ -140,6 +146,7 @@ func (n *LoopbackNetwork) dial(ctx context.Context, kind, address string) (net.C
 	if !isTCP(kind) {
 		c, err := n.dialInMemory(ctx, kind, address)
 		if err != nil {
+			n.refusals.refuseDial(kind, address)
 			n.reportUnreachable(address)
 		}
 		return c, err
@@ -154,6 +161,7 @@ func (n *LoopbackNetwork) dial(ctx context.Context, kind, address string) (net.C
 	case beside != 0:
 		return n.dialInMemory(ctx, "tcp", "localhost:"+strconv.Itoa(beside))
 	case !IsLocal(host):
+		n.refusals.refuseDial(kind, address) // the host may be another name of the real machine
 		ips, err := n.lookup(host)
 		if err != nil {
 			return nil, &net.OpError{Op: "dial", Net: kind, Err: err}
@@ -166,6 +174,7 @@ func (n *LoopbackNetwork) dial(ctx context.Context, kind, address string) (net.C
 		if c := n.dialProgram(addressOf(host), port); c != nil {
 			return c, nil
 		}
+		n.refusals.refuseDial(kind, address)
 	}
 	if !IsLocal(host) || !n.used[port] {
 		n.host.Remark(wire.NoNetwork, address)

@@ -28,6 +28,7 @@ func (n *LoopbackNetwork) dialUnix(ctx context.Context, path string) (net.Conn, 
 	}
 	awaitsOwnListener := strings.HasPrefix(path, os.TempDir()+"/") && errors.Is(err, syscall.ENOENT)
 	if !awaitsOwnListener {
+		n.refusals.refuseUnix(path)
 		n.reportUnreachable(path)
 	}
 	return nil, err

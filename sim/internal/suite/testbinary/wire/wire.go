@@ -31,6 +31,8 @@ type BinarySettings struct {
 	FirstPort int
 	// Isolated reports that the process has a network namespace of its own.
 	Isolated bool
+	// Network is set if Isolated is.
+	Network MachineNetwork
 	// PrivateFiles makes package os keep the run's writes from the user's files, because the kernel cannot. No program starts then.
 	PrivateFiles bool
 	// Runner is the address of the ginkgo command, if that runs several processes.
@@ -82,7 +84,7 @@ const (
 	ActorController = "controller"
 )
 
-// A GuestEvent is the JSON argument of a call to the engine. Exactly one field is set, apart from Blocks and Test.
+// A GuestEvent is the JSON argument of a call to the engine. Exactly one field is set, apart from Blocks, Test and Sockets.
 type GuestEvent struct {
 	// RefusedProgram names a program that has not started because of BinarySettings.PrivateFiles.
 	RefusedProgram string           `json:",omitempty"`
@@ -101,6 +103,8 @@ type GuestEvent struct {
 	Blocks []uint64 `json:",omitempty"`
 	// Test may accompany a FailedAssertion or an Order. It names the Go test that fails, or that runs the specs.
 	Test string `json:",omitempty"`
+	// Sockets may accompany any event.
+	Sockets *SocketNews `json:",omitempty"`
 }
 
 // A Test is a Go test, a Ginkgo spec, or a part of Ginkgo's set-up such as BeforeSuite.
