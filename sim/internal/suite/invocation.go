@@ -49,9 +49,13 @@ type Invocation struct {
 	HasWorkingCluster bool
 	// InputLog, if set, names a new file for the variables and files that the binary reads.
 	InputLog string
-	// SecretsReport and HasRealSecrets are those of wire.MachineSettings.
+	// SecretsReport, HasRealSecrets and HasRealKeys are those of wire.MachineSettings.
 	SecretsReport  string
 	HasRealSecrets bool
+	HasRealKeys    bool
+	// TempLog, if set, names the file in which the first run lists what it adds to the user's temporary folder. Any other run does
+	// not see those files, so that it begins as the first run has.
+	TempLog string
 	// SampleFile, if set, is a file to which the binary appends what it spends its real time on. Only a first run writes it.
 	SampleFile string
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
@@ -96,9 +100,9 @@ func (c *Invocation) ProcessSeed() uint64 {
 	return c.Seed
 }
 
-// Machine returns wire.BinarySettings.Machine.
+// Machine returns wire.BinarySettings.Machine, apart from what concerns the temporary folder.
 func (c *Invocation) Machine() wire.MachineSettings {
-	return wire.MachineSettings{StartsToday: c.StartsToday, SecretsReport: c.SecretsReport, HasRealSecrets: c.HasRealSecrets}
+	return wire.MachineSettings{StartsToday: c.StartsToday, SecretsReport: c.SecretsReport, HasRealSecrets: c.HasRealSecrets, HasRealKeys: c.HasRealKeys}
 }
 
 // KeepsTrace reports whether the run records the steps of its clusters.

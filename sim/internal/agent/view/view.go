@@ -74,15 +74,16 @@ type UnavailableError string
 func (e UnavailableError) Error() string { return string(e) }
 
 // IsolateCommand makes a command run with a network, process IDs and private copies of the host's files, all of which the
-// programs that it starts share. The command's binary must link this package. Only the shared folders are written in place.
+// programs that it starts share. The command's binary must link this package. The hidden files are missing, and only the shared folders
+// are written in place.
 // The caller must call release when the process has ended. If the system cannot isolate the command, the error says why,
 // and the command stays as it was.
-func IsolateCommand(cmd *exec.Cmd, shared ...string) (release func(), _ error) {
+func IsolateCommand(cmd *exec.Cmd, hidden []string, shared ...string) (release func(), _ error) {
 	s, err := SystemIsolator()
 	if err != nil {
 		return nil, err
 	}
-	var v FileView
+	v := FileView{Hidden: hidden}
 	for _, folder := range shared {
 		folder, err := filepath.Abs(folder)
 		if err == nil {

@@ -46,7 +46,7 @@ func TestIsolatedCommandReachesOnlySharedFolders(t *testing.T) {
 	for range 2 {
 		cmd := exec.Command(self, "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(cmd.Environ(), envViewed+"="+folder)
-		release, err := IsolateCommand(cmd, filepath.Join(folder, "shared"))
+		release, err := IsolateCommand(cmd, nil, filepath.Join(folder, "shared"))
 		if err != nil {
 			t.Fatalf("want user namespaces for this test: %v", err)
 		}
@@ -120,7 +120,7 @@ func TestAViewCanBeWrittenBesideAMount(t *testing.T) {
 		if err := errors.Join(os.Mkdir(volume, 0o700), mount("tmpfs", volume, "tmpfs", 0, "")); err != nil {
 			t.Fatal(err)
 		}
-		release, err := IsolateCommand(cmd)
+		release, err := IsolateCommand(cmd, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

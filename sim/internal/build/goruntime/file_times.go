@@ -5,7 +5,7 @@ import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
 // fileTimes follows podFiles, so its hooks get the paths that the kernel gets.
 var fileTimes = &patch.Patch{
 	Name:      "file-times",
-	Purpose:   "tells a suite which files it changes, and gives those files the times of its clock",
+	Purpose:   "tells a suite which files it changes, gives those files the times of its clock, and lets it share TMPDIR without changing its runs",
 	Necessity: patch.Required,
 	Edits: []patch.SourceEdit{
 		patch.Func("os/file.go", "OpenFile").Prepend(`defer opening(name, flag)()`),
@@ -35,6 +35,10 @@ var fileTimes = &patch.Patch{
 		patch.Func("os/file_posix.go", "File.pwrite").Prepend(`defer f.written()`),
 		patch.Func("os/file_posix.go", "File.Truncate").Prepend(`defer f.written()`),
 		patch.Func("os/file.go", "File.ReadFrom").Prepend(`defer f.written()`),
+
+		patch.Func("os/tempfile.go", "MkdirTemp").Prepend(`dir = tempParent(dir)`),
+		patch.Func("os/tempfile.go", "MkdirTemp").Replace(`nextRandom()`, `tempDigits(try)`),
+		patch.Func("os/tempfile.go", "CreateTemp").Replace(`nextRandom()`, `tempDigits(try)`),
 
 		patch.Func("os/stat_linux.go", "fillFileStatFromSys").Prepend(`defer fs.convertTime()`),
 		patch.Func("os/stat_darwin.go", "fillFileStatFromSys").Prepend(`defer fs.convertTime()`),

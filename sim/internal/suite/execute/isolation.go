@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/leftovers"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -25,6 +26,8 @@ type confinement struct {
 	refusal error
 	// usesHost reports the third case.
 	usesHost bool
+	// tempLog is wire.MachineSettings.TempLog.
+	tempLog string
 	// release must be called when the binary has ended.
 	release func()
 }
@@ -36,7 +39,7 @@ var hostFiles sync.Mutex
 func confine(cmd *exec.Cmd, c *suite.Invocation, search *wire.SearchSettings, j journal) confinement {
 	cmd.SysProcAttr = isolatedProcess()
 	if c.IsFirstRun() {
-		return confinement{release: func() {}}
+		return confinement{tempLog: c.TempLog, release: func() {}}
 	}
 	shared := []string{j.folder()}
 	if search != nil && search.Folder != "" {
@@ -45,7 +48,7 @@ func confine(cmd *exec.Cmd, c *suite.Invocation, search *wire.SearchSettings, j 
 			shared = append(shared, search.Folder)
 		}
 	}
-	release, err := view.IsolateCommand(cmd, shared...)
+	release, err := view.IsolateCommand(cmd, leftovers.Read(c.TempLog).Entries(), shared...)
 	if search != nil {
 		search.IsIsolated = err == nil || !isolation.HasConsent()
 	}
@@ -56,5 +59,9 @@ func confine(cmd *exec.Cmd, c *suite.Invocation, search *wire.SearchSettings, j 
 		return confinement{refusal: err, release: func() {}}
 	}
 	hostFiles.Lock()
-	return confinement{usesHost: true, release: hostFiles.Unlock}
+	tempLog := filepath.Join(j.folder(), "temp")
+	return confinement{usesHost: true, tempLog: tempLog, release: func() {
+		leftovers.Read(tempLog).Remove()
+		hostFiles.Unlock()
+	}}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/listeners"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // envProfile names a folder for the profiles of all processes: see docs/contributing/testing.md.
@@ -39,7 +40,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 		Share:              c.Share,
 		Machine:            c.Machine(),
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
-		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, protocol.EnvVisits},
+		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, protocol.EnvVisits, diskcache.EnvUserTempDir},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = suite.Args(s.Args).With("test.shuffle", seed)
@@ -76,6 +77,8 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 	cmd.Stdout = c.Stdout
 	cmd.Stderr = c.Stderr
 	confined := confine(cmd, c, s.Search, j)
+	s.Machine.TempDir = diskcache.UserTempDir(cmd.Environ())
+	s.Machine.TempLog = confined.tempLog
 	s.PrivateFiles = confined.refusal != nil
 	s.Isolated = cmd.SysProcAttr != nil
 	if s.Isolated {

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"cmp"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -8,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/resultcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -20,6 +23,7 @@ type cachedRun struct {
 	slot    *resultcache.HostSlot
 	testLog string
 	began   time.Time
+	temp    resultcache.TempListing
 }
 
 // openCache also returns the arguments for the binary, whose own test log would let go test cache a result by too few inputs.
@@ -28,6 +32,9 @@ func openCache(args suite.Args) (*cachedRun, suite.Args) {
 	c.slot = resultcache.TakeSlot(userfile.RealPath("."))
 	if c.testLog == "" {
 		c.slot = nil
+	}
+	if c.slot != nil {
+		c.temp = resultcache.ListTempDir(cmp.Or(diskcache.UserTempDir(os.Environ()), "/tmp"))
 	}
 	return c, args.Without(testLogFlag)
 }
@@ -60,6 +67,7 @@ func (c *cachedRun) update(s *session.TestSession, binary string, r *session.Sui
 	if err != nil {
 		return
 	}
+	inputs.Temp = c.temp
 	inputs.AddFile(filepath.Join(r.Dir, racefile.Folder))
 	inputs.AddFile(filepath.Join(r.Traced.Module.Dir, "go.mod")) // may decide the version of Kubernetes
 	_ = c.slot.Save(r.ForCache(), inputs, c.testLog)             // without a result, the suite runs again

@@ -86,6 +86,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 		defer cancel()
 	}
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	c.TempLog = newTempLog(s)
 	first := c
 	first.InputLog = inputLog
 	sampleFile, endSamples := silence.Announce(s.Path(""), record.Package)

@@ -24,7 +24,7 @@ var hiddenVariables = strings.Fields(`GODEBUG GOGC GOMAXPROCS GOMEMLIMIT GORACE 
 	KUBEBUILDER_ASSETS ENVTEST_K8S_VERSION TEST_ASSET_KUBE_APISERVER`)
 
 // replacedVariables have other values in the suite than the user has given them.
-var replacedVariables = []string{"KUBECONFIG", "PWD", "TMPDIR"}
+var replacedVariables = []string{"KUBECONFIG", "PWD"}
 
 // sessionPrefix begins the variables that vmreplay sets for each command.
 const sessionPrefix = "VMREPLAY_TEST_"
@@ -45,6 +45,8 @@ type RunInputs struct {
 	files     map[fileUse]bool
 	// timed holds the folders in which the times of all files count.
 	timed []string
+	// Temp may be set before the inputs are saved.
+	Temp TempListing
 }
 
 // ReadInputs reads the file wire.BinarySettings.InputLog of a run that has begun at a certain time. It leaves out own,
@@ -164,7 +166,7 @@ func (in *RunInputs) hasChanged(use fileUse) bool {
 	case in.isRedirected(use.Path):
 		return true
 	case err != nil:
-		return in.hasParentChanged(use.Path) // the file may have been removed
+		return !in.Temp.lacks(use.Path) && in.hasParentChanged(use.Path) // the file may have been removed
 	case info.Mode&unix.S_IFMT == unix.S_IFDIR && !use.IsOpened && !use.IsTimed: // only its existence counts, and creating a folder changes the parent too
 		return in.isTouched(&info) && in.hasParentChanged(use.Path)
 	}

@@ -51,11 +51,14 @@ type controlPlane struct {
 	assets  *assets
 	etcds   *etcds
 	network *network.LoopbackNetwork
+	// tempDir is the run's own temporary folder.
+	tempDir string
 }
 
 // installEnvtest also lets requests for the address runner out of the simulation.
 func installEnvtest(h *host, n *network.LoopbackNetwork, l *queues.LoopWatch, runner string) {
 	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}, assets: installAssets(), etcds: newEtcds(h), network: n}
+	c.tempDir = os.TempDir()
 	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
 	dial := network.DialHook
 	network.DialHook = func(ctx context.Context, kind, address string) (net.Conn, error) {
@@ -139,7 +142,7 @@ func (c *controlPlane) replaceExisting(host string) func(kubeconfig []byte) {
 		return nil
 	}
 	c.host.Remark(wire.ExistingCluster, "")
-	return exportKubeconfig
+	return func(kubeconfig []byte) { exportKubeconfig(c.tempDir, kubeconfig) }
 }
 
 // isOwnListener reports whether the Host of a rest.Config leads to a listener of the suite.
@@ -154,9 +157,10 @@ func (c *controlPlane) isOwnListener(host string) bool {
 	return err == nil && c.network.Open[port]
 }
 
-// exportKubeconfig serves a suite for an existing cluster that also loads its configuration itself, or runs kubectl.
-func exportKubeconfig(kubeconfig []byte) {
-	if path := filepath.Join(os.TempDir(), "kubeconfig"); os.WriteFile(path, kubeconfig, 0o600) == nil {
+// exportKubeconfig serves a suite for an existing cluster that also loads its configuration itself, or runs kubectl. dir
+// is a folder of the run's own.
+func exportKubeconfig(dir string, kubeconfig []byte) {
+	if path := filepath.Join(dir, "kubeconfig"); os.WriteFile(path, kubeconfig, 0o600) == nil {
 		os.Setenv("KUBECONFIG", path)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -26,7 +27,9 @@ import (
 
 // A realRun connects the hooks to an Injector. Its goroutines are parallel.
 type realRun struct {
-	injector *inject.Injector
+	// ownFolder holds the settings, and ends with the run.
+	ownFolder string
+	injector  *inject.Injector
 	// etcds maps the port of each kube-apiserver to the URL of its etcd.
 	etcds sync.Map
 	// workers holds the keys that goroutines have taken from work queues, by the IDs of the goroutines.
@@ -46,11 +49,13 @@ func runOnRealEnvtest(initialize, main func()) error {
 	if err != nil {
 		return fmt.Errorf("$%s: %w", wire.EnvReal, err)
 	}
+	ownFolder := filepath.Dir(os.Getenv(wire.EnvReal))
 	os.Unsetenv(wire.EnvReal)
 	os.Unsetenv(wire.EnvHost)
 	syscall.CloseOnExec(wire.ReportFD)
 	reports := json.NewEncoder(os.NewFile(wire.ReportFD, "reports"))
 	r := &realRun{injector: inject.New(&s, func(report wire.RealEvent) { _ = reports.Encode(report) })} // the process dies with its reader
+	r.ownFolder = ownFolder
 	machine.StartHook, existingClusterHook, routeHook = r.start, r.replaceExisting, r.route
 	queues.OnWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
 	queues.OnPriorityQueue = queues.OnWorkQueue
@@ -99,7 +104,7 @@ func (r *realRun) replaceExisting(host string) func(kubeconfig []byte) {
 	if u, err := url.Parse(host); err == nil && r.etcdOf(u) != "" {
 		return nil
 	}
-	return exportKubeconfig
+	return func(kubeconfig []byte) { exportKubeconfig(r.ownFolder, kubeconfig) }
 }
 
 func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTripper {

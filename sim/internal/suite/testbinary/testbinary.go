@@ -131,11 +131,12 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		installDetector(h, s.Detector)
 		installFinalizers()
 		h.workload = installWorkload(h.shortcuts, entries.Elapsed, func() { bubble.ReportProgress(env) })
+		temp := machine.OpenTempDirs(s.Machine)
 		n := network.Install(h, s.FirstPort)
 		h.network = n
 		bridge := network.NewBridge(h, n, s.Isolated, s.Network)
 		machine.InstallPrograms(h, out, bridge, func() { bubble.ReportProgress(env) })
-		machine.Install(h, s.Machine)
+		machine.Install(h, s.Machine, temp)
 		loops := queues.InstallLoops(h.shortcuts, func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) })
 		if s.Search != nil {
 			installSearch(h, s.Search, loops)
@@ -150,6 +151,7 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		installLeakChecks()
 		installTests(h, func() { out.Do(stopProfile) })
 		machine.RecordInputs(s.InputLog)
+		temp.EnterUsers()
 		patched.LeaveSimulator()
 		go func() { // not on this goroutine, whose panics the agent recovers
 			patched.RaceAcquire(unsafe.Pointer(&libraryInitialized))

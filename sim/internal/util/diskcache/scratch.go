@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
+	"github.com/vmreplay/vmreplay/sim/internal/util/keyvalue"
 )
 
 const (
@@ -18,16 +19,15 @@ const (
 	envTempDir    = "TMPDIR"
 )
 
+// EnvUserTempDir holds the user's value of TMPDIR, which may be "", in an environment whose TMPDIR is a Scratch.
+const EnvUserTempDir = "VMREPLAY_USER_TMPDIR"
+
 // A Scratch is the temporary folder for all files of one command, and for those of the programs that the command starts.
 // A nil Scratch stands for the system's own folder.
 //
 // The command holds a lock on the folder, which the kernel releases however the process ends. A folder without a lock
 // therefore belongs to a command that was killed, and the next command removes it.
-type Scratch struct {
-	lock *os.File
-	// previous is the user's value of TMPDIR, which may be "".
-	previous string
-}
+type Scratch struct{ lock *os.File }
 
 // EnterScratch removes the folders of killed commands, creates a new one, and points TMPDIR at it. It returns nil if the
 // folder cannot be created. Commands that need no temporary file then still work, and the others report the cause.
@@ -54,9 +54,9 @@ func EnterScratch() *Scratch {
 			_ = os.Remove(dir)
 			return nil
 		}
-		f := &Scratch{lock: lock, previous: os.Getenv(envTempDir)}
-		_ = os.Setenv(envTempDir, dir) // fails only for a malformed name
-		return f
+		_ = os.Setenv(EnvUserTempDir, os.Getenv(envTempDir)) // fails only for a malformed name
+		_ = os.Setenv(envTempDir, dir)
+		return &Scratch{lock: lock}
 	}
 	return nil
 }
@@ -125,11 +125,28 @@ func (f *Scratch) UserEnviron() []string {
 	if f == nil {
 		return os.Environ()
 	}
-	env := slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, envTempDir+"=") })
-	if f.previous != "" {
-		env = append(env, envTempDir+"="+f.previous)
+	return WithUserTempDir(os.Environ())
+}
+
+// WithUserTempDir returns a copy of an environment in which TMPDIR is the user's, and no Scratch.
+func WithUserTempDir(env []string) []string {
+	dir := UserTempDir(env)
+	env = slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
+		return strings.HasPrefix(entry, envTempDir+"=") || strings.HasPrefix(entry, EnvUserTempDir+"=")
+	})
+	if dir != "" {
+		env = append(env, envTempDir+"="+dir)
 	}
 	return env
+}
+
+// UserTempDir returns the user's value of TMPDIR in an environment, or "" if the user has set none.
+func UserTempDir(env []string) string {
+	hasScratch := slices.ContainsFunc(env, func(entry string) bool { return strings.HasPrefix(entry, EnvUserTempDir+"=") })
+	if hasScratch {
+		return keyvalue.Last(env, EnvUserTempDir)
+	}
+	return keyvalue.Last(env, envTempDir)
 }
 
 // ExplainMissingTempDir says what to do if err is about a file in a temporary folder that does not exist.

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // ErrNoNamespaces means that this machine cannot isolate a suite.
@@ -59,7 +60,7 @@ func Run(ctx context.Context, c RealCase) (*RealResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	release, err := view.IsolateCommand(cmd)
+	release, err := view.IsolateCommand(cmd, nil)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoNamespaces, err)
 	}
@@ -94,7 +95,7 @@ func Run(ctx context.Context, c RealCase) (*RealResult, error) {
 	return r, nil
 }
 
-// command returns the command that starts the test binary, with dir as its temporary folder.
+// command returns the command that starts the test binary, with its settings in dir.
 func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, c.Suite.Binary, c.Suite.ReplayArgs()...)
 	parallel := c.Suite.ParallelLimit()
@@ -105,8 +106,8 @@ func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	}
 	file := filepath.Join(dir, "vmreplay.json")
 	// The last value of a variable counts. The suite's KUBECONFIG leads nowhere, as in the simulation.
-	cmd.Dir, cmd.Env = c.Suite.Dir, slices.Concat([]string{"KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m"}, c.Suite.Env, []string{
-		wire.EnvReal + "=" + file, "TMPDIR=" + dir, "KUBEBUILDER_ASSETS=" + c.Assets,
+	cmd.Dir, cmd.Env = c.Suite.Dir, slices.Concat([]string{"KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m"}, diskcache.WithUserTempDir(c.Suite.Env), []string{
+		wire.EnvReal + "=" + file, "KUBEBUILDER_ASSETS=" + c.Assets,
 		"TEST_ASSET_KUBE_APISERVER=" + filepath.Join(c.Assets, "kube-apiserver"), "TEST_ASSET_ETCD=" + filepath.Join(c.Assets, "etcd"),
 	})
 	return cmd, os.WriteFile(file, settings, 0o600)

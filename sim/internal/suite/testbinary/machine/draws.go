@@ -37,7 +37,7 @@ func installDraws(s *secrets) {
 		}
 		patched.EnterSimulator()
 		defer patched.LeaveSimulator()
-		return !isRealDraw(s, func() bool { return mayDrawSecret(stacks.CachedCallers()) })
+		return !isRealDraw(s, func() bool { return mayDrawSecret(stacks.CachedCallers(), s.hasRealKeys) })
 	}
 	numberHook = func() (uint64, bool) {
 		if !patched.IsOfSuite() || patched.InSimulator() {
@@ -78,11 +78,14 @@ func userCallsMathRand() bool {
 }
 
 // mayDrawSecret is false for the draws that every suite has: those of TLS, of envtest's certificates and of the IDs of reconciles.
-func mayDrawSecret(stack []runtime.Frame) bool {
+// With countsEnvtest, it is true for those certificates.
+func mayDrawSecret(stack []runtime.Frame, countsEnvtest bool) bool {
 	for _, f := range stack {
 		switch {
 		case stacks.IsOwn(f):
 			return true
+		case stacks.HasAnyPrefix(f.Function, "sigs.k8s.io/controller-runtime/pkg/internal/testing/certs."):
+			return countsEnvtest
 		case stacks.HasAnyPrefix(f.Function, "crypto/tls.", "sigs.k8s.io/controller-runtime/"):
 			return false
 		case stacks.IsOfStandardLibrary(f), stacks.HasAnyPrefix(f.Function, "github.com/google/uuid.", "k8s.io/apimachinery/pkg/util/uuid."):

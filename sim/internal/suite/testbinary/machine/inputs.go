@@ -93,20 +93,24 @@ func (l *InputLog) Getenv(string) {}
 
 // Open implements internal/testlog.Interface.
 func (l *InputLog) Open(name string) {
-	kind := wire.OpensFile
-	if isInOpenRoot() {
-		kind = wire.OpensRoot
-	}
-	l.addFile(kind, name)
+	l.addFile(kindOfOpen(), name)
 }
 
-// isInOpenRoot reports whether the call of InputLog.Open comes from os.OpenRoot.
-func isInOpenRoot() bool {
+// kindOfOpen returns what a call of InputLog.Open lets the run learn, which depends on the function of package os that makes it.
+func kindOfOpen() wire.InputKind {
 	patched.EnterSimulator()
 	defer patched.LeaveSimulator()
-	var pcs [2]uintptr
+	var pcs [3]uintptr
 	depth := runtime.Callers(3, pcs[:]) // skips Callers, this function and Open
-	return slices.ContainsFunc(stacks.FramesOf(pcs[:depth]), func(f runtime.Frame) bool { return f.Function == "os.OpenRoot" })
+	for _, f := range stacks.FramesOf(pcs[:depth]) {
+		switch f.Function {
+		case "os.OpenRoot":
+			return wire.OpensRoot
+		case "os.removeAll": // opens the parent, such as the user's TMPDIR, and does not read its entries
+			return wire.StatsFile
+		}
+	}
+	return wire.OpensFile
 }
 
 // Stat implements internal/testlog.Interface.

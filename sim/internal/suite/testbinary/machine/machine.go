@@ -38,11 +38,12 @@ type machine struct {
 }
 
 // Install must follow InstallPrograms.
-func Install(h journal.Remarker, s wire.MachineSettings) {
+func Install(h journal.Remarker, s wire.MachineSettings, temp *TempDirs) {
 	m := &machine{began: fileClockNow()}
 	m.watchPrograms()
 	times := installFileTimes(m)
-	guard := installSecrets(s)
+	added := openTempLog(s.TempLog, temp)
+	guard := installSecrets(s, added)
 	changeHook = func(change int, name string) func() {
 		if !patched.IsOfSuite() {
 			return func() {}
@@ -50,7 +51,12 @@ func Install(h journal.Remarker, s wire.MachineSettings) {
 		patched.EnterSimulator()
 		defer patched.LeaveSimulator()
 		guard.beforeChange(change, name)
-		return times.observe(change, name)
+		log := added.observe(change, name)
+		stamp := times.observe(change, name)
+		return func() {
+			log()
+			stamp()
+		}
 	}
 	installPipeDeadlines(m)
 	installCertificateDates(h, m, s.StartsToday)

@@ -17,21 +17,29 @@ import (
 // The run follows the seed until its first lasting effect, which is a change of a user's file or the start of a program. From
 // then on, the suite's own draws are real. If it has drawn before, it ends in place of that effect, and the host starts it again
 // with real draws. A run that ends so has changed nothing, so no file ever needs to be restored.
+//
+// What the run adds to the user's temporary folder is no lasting effect yet, because the host can remove it.
 type secrets struct {
 	// report is wire.MachineSettings.SecretsReport.
-	report  string
+	report string
+	// tempDir is the run's own temporary folder.
 	tempDir string
+	added   *tempLog
 	areReal bool
+	// hasRealKeys is wire.MachineSettings.HasRealKeys.
+	hasRealKeys bool
 	// hasDrawn reports a draw of the suite's own, from the seed or real.
 	hasDrawn bool
 }
 
 // installSecrets returns nil unless this is a plain run. The files of any other run stay private.
-func installSecrets(settings wire.MachineSettings) *secrets {
+func installSecrets(settings wire.MachineSettings, added *tempLog) *secrets {
 	if settings.SecretsReport == "" {
 		return nil
 	}
 	s := &secrets{report: settings.SecretsReport, tempDir: withoutLinks(os.TempDir()), areReal: settings.HasRealSecrets}
+	s.added = added
+	s.hasRealKeys = settings.HasRealKeys
 	installDraws(s)
 	next := StartHook
 	StartHook = func(path string, args []string, attr *syscall.ProcAttr, start Starter) (int, error) {
@@ -45,17 +53,25 @@ func installSecrets(settings wire.MachineSettings) *secrets {
 
 // noteDraw takes a draw of the suite's own.
 func (s *secrets) noteDraw() {
-	if s.areReal && !s.hasDrawn {
+	switch {
+	case s.hasDrawn:
+	case s.areReal:
 		s.tell(wire.DrewRealSecret)
+	default:
+		s.tell(wire.DrewSeededSecret)
 	}
 	s.hasDrawn = true
 }
 
 func (s *secrets) beforeLastingEffect() {
-	if s.hasDrawn && !s.areReal {
+	if s.areReal {
+		return
+	}
+	if s.hasDrawn {
 		s.tell(wire.StoppedWithSecret)
 		syscall.Exit(1)
 	}
+	s.tell(wire.HadLastingEffect)
 	s.areReal = true
 }
 
@@ -66,7 +82,7 @@ func (s *secrets) beforeChange(change int, name string) {
 	}
 	path := changedPath(change, name)
 	isOfSystem := stacks.HasAnyPrefix(path, "/dev/", "/proc/", "/sys/") && !strings.HasPrefix(path, "/dev/shm/")
-	isTemporary := strings.HasPrefix(path+"/", s.tempDir+"/")
+	isTemporary := strings.HasPrefix(path+"/", s.tempDir+"/") || s.added.entryOf(path) != ""
 	if isOfSystem || isTemporary || hasNoEffect(change, path) || isBookkeeping(stacks.CachedCallers()) {
 		return
 	}
@@ -75,7 +91,7 @@ func (s *secrets) beforeChange(change int, name string) {
 
 // tell makes plain system calls, because it must neither change the run nor let another goroutine go on.
 func (s *secrets) tell(event string) {
-	descriptor, err := syscall.Open(s.report, syscall.O_WRONLY|syscall.O_CLOEXEC, 0)
+	descriptor, err := syscall.Open(s.report, syscall.O_WRONLY|syscall.O_TRUNC|syscall.O_CLOEXEC, 0)
 	if err != nil { // the host then takes a stop for a crash, which does not pass
 		return
 	}

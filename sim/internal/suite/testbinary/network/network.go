@@ -49,8 +49,10 @@ type LoopbackNetwork struct {
 	sharers []sharer
 	// usedPaths holds the Unix sockets that ever had a listener.
 	usedPaths map[string]bool
-	refusals  refusalLog
-	programs  programAttempts
+	// tempDir is the run's own temporary folder.
+	tempDir  string
+	refusals refusalLog
+	programs programAttempts
 }
 
 // Install takes over the hooks of package net. It hands out free ports from firstPort on.
@@ -58,6 +60,7 @@ func Install(h journal.Remarker, firstPort int) *LoopbackNetwork {
 	n := &LoopbackNetwork{host: h, listenInMemory: listenHook, dialInMemory: DialHook, Open: map[int]bool{}, used: map[int]bool{}, nextPort: firstPort}
 	n.usedPaths = map[string]bool{}
 	n.addresses = map[int]net.IP{}
+	n.tempDir = os.TempDir()
 	n.programs.log = &n.refusals
 	memory.OnLostDatagram = n.refusals.refuseDatagram
 	lookupHook = n.lookup

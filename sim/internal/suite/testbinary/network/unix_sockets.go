@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 
@@ -26,15 +27,19 @@ func (n *LoopbackNetwork) dialUnix(ctx context.Context, path string) (net.Conn, 
 	if err == nil || n.usedPaths[path] {
 		return c, err
 	}
-	awaitsOwnListener := strings.HasPrefix(path, os.TempDir()+"/") && errors.Is(err, syscall.ENOENT)
-	if !awaitsOwnListener {
+	isInOwnFolder := strings.HasPrefix(path, n.tempDir+"/")
+	if !isInOwnFolder {
 		n.refusals.refuseUnix(path)
+	}
+	isTemporary := isInOwnFolder || strings.HasPrefix(path, filepath.Clean(os.TempDir())+"/")
+	awaitsOwnListener := isTemporary && errors.Is(err, syscall.ENOENT)
+	if !awaitsOwnListener {
 		n.reportUnreachable(path)
 	}
 	return nil, err
 }
 
-// reportUnreachable leaves out the name of the temporary folder, which differs between runs.
+// reportUnreachable leaves out the name of the run's own temporary folder, which differs between runs.
 func (n *LoopbackNetwork) reportUnreachable(address string) {
-	n.host.Remark(wire.NoNetwork, strings.Replace(address, os.TempDir()+"/", "$TMPDIR/", 1))
+	n.host.Remark(wire.NoNetwork, strings.Replace(address, n.tempDir+"/", "$TMPDIR/", 1))
 }

@@ -14,7 +14,7 @@ const (
 	OpensRoot InputKind = 'r'
 	// ReadsTimes has no name. It says that the binary has asked for the times of a file that it has not changed.
 	ReadsTimes InputKind = 'm'
-	// OwnFolder names the run's temporary folder, which is empty at the start.
+	// OwnFolder names a temporary file or folder that the run has got for itself, and that is empty at the start.
 	OwnFolder InputKind = 't'
 	// Unrepeatable says that the log does not cover all that the result depends on. The name is the reason.
 	Unrepeatable InputKind = 'u'
