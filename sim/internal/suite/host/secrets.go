@@ -51,7 +51,7 @@ func runPlain(ctx context.Context, t *testing.T, c suite.Invocation, tempDir str
 func mayHoldSecret(left leftovers.TempLeftovers, state string, noCluster bool) bool {
 	switch state {
 	case wire.DrewSeededSecret:
-		return left.HasData()
+		return left.HasData() || left.HasChosenName() // the next run would draw the same name
 	case "":
 		return !noCluster && left.HasPrivateKey()
 	}

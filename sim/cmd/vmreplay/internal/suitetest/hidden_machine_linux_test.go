@@ -118,16 +118,19 @@ func TestASuiteSharesTheTemporaryFolderOfItsJob(t *testing.T) {
 	}
 	expectLeft("cluster-dump-N.yaml")
 
-	// The second run finds the name of its folder taken, which must not change its other draws.
+	// The second run finds its temporary names taken, which must not change its other draws.
 	newJob()
 	draws := func() string {
-		out, _ := inJob("EmptyFolder|Removes", "-test.v").expect(exitOK)
+		out, _ := inJob("EmptyFiles|Removes", "-test.v").expect(exitOK)
 		return fmt.Sprint(regexp.MustCompile(`draws \w+`).FindAllString(out, -1))
 	}
 	if first, second := draws(), draws(); first != second || strings.Count(first, "draws") != 2 {
 		t.Errorf("expected two equal runs without a restart, found %s and %s", first, second)
 	}
-	expectLeft("leftN", "leftN")
+	expectLeft("leftN", "leftN", "leftN", "leftN")
+	for range 2 {
+		inJob("DrawsAName").expect(exitOK)
+	}
 
 	password := func() string {
 		newJob()

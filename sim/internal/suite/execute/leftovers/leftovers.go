@@ -69,6 +69,9 @@ func (l TempLeftovers) UniqueEntries() []string {
 	return slices.DeleteFunc(l.Entries(), func(path string) bool { return !l.entries[path].hasUniqueName })
 }
 
+// HasChosenName reports whether an entry is left whose name the suite has chosen itself.
+func (l TempLeftovers) HasChosenName() bool { return len(l.UniqueEntries()) < len(l.entries) }
+
 // HasData reports whether a file is left that is not empty.
 func (l TempLeftovers) HasData() bool {
 	return l.hasFile(func(string, int64) bool { return true })

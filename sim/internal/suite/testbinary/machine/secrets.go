@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -83,7 +84,15 @@ func (s *secrets) beforeChange(change int, name string) {
 	path := changedPath(change, name)
 	isOfSystem := stacks.HasAnyPrefix(path, "/dev/", "/proc/", "/sys/") && !strings.HasPrefix(path, "/dev/shm/")
 	isTemporary := strings.HasPrefix(path+"/", s.tempDir+"/") || s.added.entryOf(path) != ""
-	if isOfSystem || isTemporary || hasNoEffect(change, path) || isBookkeeping(stacks.CachedCallers()) {
+	if isOfSystem || isTemporary {
+		return
+	}
+	stack := stacks.CachedCallers()
+	triesTakenName := slices.ContainsFunc(stack, choosesUniqueName) && fileTypeOf(path) != 0
+	// The suite may have drawn the name of this entry, and so may a parallel suite with the same seed.
+	mayCollide := s.hasDrawn && s.added.isEntry(path)
+	isHarmless := hasNoEffect(change, path) && !mayCollide
+	if triesTakenName || isHarmless || isBookkeeping(stack) {
 		return
 	}
 	s.beforeLastingEffect()

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -47,6 +48,12 @@ func (l *tempLog) entryOf(path string) string {
 		return entry
 	}
 	return ""
+}
+
+// isEntry reports whether a path lies directly in the temporary folder.
+func (l *tempLog) isEntry(path string) bool {
+	folder, _ := filepath.Split(path)
+	return l != nil && folder == l.prefix
 }
 
 // fileTypeOf returns 0 for a missing file. It follows no link at the end of the path.

@@ -88,7 +88,9 @@ func readSegment(segment []byte, sender net.IP, log *refusalLog) {
 
 // readICMP takes an ICMP message, which quotes the headers of the refused datagram. The IP header ends with the destination.
 func (t tap) readICMP(message []byte, log *refusalLog) {
-	noPort, quotedSize, addressSize := uint16(icmpv4NoPort), ipv4HeaderSize, net.IPv4len
+	noPort := uint16(icmpv4NoPort)
+	quotedSize := ipv4HeaderSize
+	addressSize := net.IPv4len
 	if t.isIPv6 {
 		noPort = icmpv6NoPort
 		quotedSize = ipv6HeaderSize

@@ -39,11 +39,16 @@ func TestLeavesADump(t *testing.T) {
 	t.Fatal("the state of the cluster is in", dump.Name())
 }
 
-func TestLeavesAnEmptyFolder(t *testing.T) {
+func TestLeavesEmptyFiles(t *testing.T) {
 	_, err := os.MkdirTemp("", "left")
 	check(t, err)
+	file, err := os.CreateTemp("", "left")
+	check(t, err)
+	check(t, file.Close())
 	t.Log("draws", rand.Text())
 }
+
+func TestDrawsAName(t *testing.T) { check(t, os.Mkdir(inTempDir(rand.Text()), 0o700)) }
 
 func TestRemovesItsPassword(t *testing.T) {
 	check(t, os.MkdirAll(inTempDir("fixed/inner"), 0o700))
