@@ -32,7 +32,7 @@ var lacks = []struct {
 	{wire.SharedPort, "to listen on *, because only loopback addresses can share a port in a simulated suite"},
 	{wire.PortTaken, "started programs the suite's port *"},
 	{wire.NoDescriptor, "*, because a simulated socket has no descriptor"},
-	{wire.OwnSignal, "to deliver a signal, because a simulated suite gets none"},
+	{wire.LastingOrphan, "to wait any longer for *, which a started program has left running"},
 	{wire.EarlyClock, "a certificate that is valid from *, because the suite's clock is earlier"},
 	{wire.ProgramClock, "* the suite's clock, and the test passes if that clock starts at the real time"},
 	{wire.ProgramPort, "to reach *, where a started program may listen, because that needs namespaces, the address 127.0.0.1 and a program that still runs"},

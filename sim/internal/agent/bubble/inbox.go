@@ -81,6 +81,12 @@ func (b *inbox) add(p inboxEntry) bool {
 	return true
 }
 
+func (b *inbox) isEmpty() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.posts) == 0
+}
+
 // take empties the inbox and returns the entries in the deterministic order of byName. The result
 // is valid until the next take.
 func (b *inbox) take() []inboxEntry {

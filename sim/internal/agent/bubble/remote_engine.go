@@ -136,6 +136,9 @@ func (e *remoteEngine) next() time.Duration {
 	if !timers.readable {
 		return ipc.UnknownTimer
 	}
+	if isPaced() { // the real world may wake a goroutine at any time
+		return time.Since(protocol.Epoch) + 1
+	}
 	if e.probe == nil {
 		e.probe = newProbe()
 	}

@@ -239,7 +239,7 @@ func (r *run) loop() {
 			}
 		}
 		if len(turn.Actions) == 0 {
-			r.sleep(turn.Until)
+			r.sleepAtPace(turn.Until)
 		}
 	}
 }

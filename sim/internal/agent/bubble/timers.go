@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"iter"
 	"math"
 	"reflect"
 	"sync"
@@ -24,6 +25,8 @@ var timers struct {
 	entryWhen uintptr
 	earliest  [2]uintptr
 	entry     uintptr // the size of a heap entry
+	// layout is the type runtime.timer.
+	layout reflect.Type
 }
 
 // findTimers determines the offsets once per process, and verifies them by reading back a timer
@@ -40,6 +43,7 @@ func findTimers(t *testing.T) {
 		timer := field(heap.Type.Elem(), "timer")
 		timers.inTime = 2 * unsafe.Sizeof(uintptr(0)) // the runtime's timer follows a pointer and a bool
 		timers.ts, timers.when = field(timer.Type.Elem(), "ts").Offset, field(timer.Type.Elem(), "when").Offset
+		timers.layout = timer.Type.Elem()
 		timers.period = field(timer.Type.Elem(), "period").Offset
 		timers.heap, timers.timer, timers.entry = heap.Offset, timer.Offset, heap.Type.Elem().Size()
 		timers.entryWhen = field(heap.Type.Elem(), "when").Offset
@@ -81,23 +85,35 @@ func newProbe() *time.Timer { return time.AfterFunc(math.MaxInt64, func() {}) }
 // nanoseconds. Call it only while all other goroutines are blocked, when nothing modifies the heap.
 // Unless silent is 0, it ignores the tickers with that period.
 func nextTimer(probe *time.Timer, silent time.Duration) int64 {
-	own := unsafe.Add(unsafe.Pointer(probe), timers.inTime)
 	next := int64(math.MaxInt64)
-	ts := *(*unsafe.Pointer)(unsafe.Add(own, timers.ts))
-	if ts == nil {
-		return next
-	}
-	heap := *(*[]struct{})(unsafe.Add(ts, timers.heap))
-	entries := unsafe.Pointer(unsafe.SliceData(heap))
-	for i := range uintptr(len(heap)) {
-		timer := *(*unsafe.Pointer)(unsafe.Add(entries, i*timers.entry+timers.timer))
-		when := *(*int64)(unsafe.Add(timer, timers.when))
+	for timer, when := range runningTimers(probe) {
 		period := *(*time.Duration)(unsafe.Add(timer, timers.period))
-		if timer != own && when != 0 && (silent == 0 || period != silent) { // when is 0 for a stopped timer
+		if silent == 0 || period != silent {
 			next = min(next, when)
 		}
 	}
 	return next
+}
+
+// runningTimers yields each runtime.timer in the bubble's heap other than the probe, with the time at which it fires.
+func runningTimers(probe *time.Timer) iter.Seq2[unsafe.Pointer, int64] {
+	return func(yield func(unsafe.Pointer, int64) bool) {
+		own := unsafe.Add(unsafe.Pointer(probe), timers.inTime)
+		ts := *(*unsafe.Pointer)(unsafe.Add(own, timers.ts))
+		if ts == nil {
+			return
+		}
+		heap := *(*[]struct{})(unsafe.Add(ts, timers.heap))
+		entries := unsafe.Pointer(unsafe.SliceData(heap))
+		for i := range uintptr(len(heap)) {
+			timer := *(*unsafe.Pointer)(unsafe.Add(entries, i*timers.entry+timers.timer))
+			when := *(*int64)(unsafe.Add(timer, timers.when))
+			isRunning := timer != own && when != 0 // when is 0 for a stopped timer
+			if isRunning && !yield(timer, when) {
+				return
+			}
+		}
+	}
 }
 
 // postponeTimers makes the synctest bubble's timers that are due before the given time fire at that time.

@@ -18,7 +18,6 @@ func EnterSuite(env *agent.Env, isolated, privateFiles bool) {
 		s.RaiseLoopback()
 	}
 	n := network.InstallForSuite(env)
-	noSignals = true
 	startHook = (&programs{policy: programsOnHost, uses: &useLog{}, started: map[int]bool{}}).start
 	hostPath := func(name string) string { return name }
 	var files *mounts

@@ -43,6 +43,7 @@ var Patches = []*patch.Patch{
 	memorySockets,
 	sqlStubs,
 	podProcess,
+	signalDelivery,
 	podFiles,
 	fileChanges,
 	fileTimes,

@@ -72,13 +72,6 @@ func TestASuiteMayMakeLargeFiles(t *testing.T) {
 	}
 }
 
-func TestTheChildOfAProgramMayOutliveIt(t *testing.T) {
-	for range 2 {
-		prebuiltWithoutCluster(t, "./testdata/heirs").expect(exitOK, `2 passed`)
-	}
-	prebuiltWithoutCluster(t, "./testdata/heirs", "--budget=2").expect(exitOK)
-}
-
 func TestTheLimitsOfListeners(t *testing.T) {
 	for range 2 {
 		_, summary := prebuiltWithoutCluster(t, "./testdata/listeners").

@@ -65,12 +65,6 @@
     os: [TestCloseWithBlockingRead*, TestFifoEOF, TestNewFileBlock, TestSpliceFile]
     runtime: [TestSignalM]
 
-- reason: A suite gets no signals.
-  inside:
-    os: [TestProcessLiteral]
-    os/signal: [TestAtomicStop, TestDetectNohup, TestIgnore, TestIgnored, TestNotifyContextCause, TestNotifyContextStop,
-      TestReset, TestSIGCONT, TestSignal, TestStop]
-
 - reason: rand.Seed has no effect, whatever GODEBUG says, because the run's seed decides.
   inside:
     math/rand: [TestSeedNop]

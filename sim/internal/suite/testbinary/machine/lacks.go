@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"os"
 	"strings"
 	_ "unsafe" // for go:linkname
 
@@ -14,9 +13,6 @@ var noDescriptorHook func(operation string)
 
 //go:linkname noRecordsHook net.vmreplayNoRecords
 var noRecordsHook func(name string)
-
-//go:linkname signalHook os.vmreplaySignal
-var signalHook func(pid int) error
 
 // badAssertionHook is called before a type assertion panics, with the package of the value's type and the asserted type.
 //
@@ -34,15 +30,5 @@ func installLacks(h journal.Remarker) {
 		if strings.HasPrefix(foundPackage, simulatorPackages) && strings.HasPrefix(asserted, "*net.") {
 			h.Remark(wire.ConnType, asserted)
 		}
-	}
-	next := signalHook
-	signalHook = func(pid int) error {
-		if pid == os.Getpid() {
-			h.Remark(wire.OwnSignal, "")
-		}
-		if next == nil {
-			return nil
-		}
-		return next(pid)
 	}
 }

@@ -1,17 +1,15 @@
 package machine
 
 import (
-	"bytes"
 	"errors"
-	"maps"
 	"os"
 	"path/filepath"
-	"strconv"
-	"sync/atomic"
 	"syscall"
 	"time"
 	"unsafe"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/filewatch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/journal"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/network"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
@@ -35,31 +33,38 @@ var blockedHook func() bool
 //go:linkname usedHook internal/poll.vmreplayUsed
 var usedHook func(fd int)
 
+//go:linkname timerHook runtime.vmreplayOnTimer
+var timerHook func(length time.Duration, repeats bool, firedAt *int64) (extension time.Duration)
+
 // The file descriptors of the agent's pipes. Their traffic depends on real time, and must wake no goroutine.
 const fdFromHost, fdToHost = 3, 4
 
-// frozenTicks is how many real milliseconds a program may take before virtual time goes on without it.
-const frozenTicks = 5000
+// A tick is a real millisecond, for which the run loop waits. The costlier checks are made only at some ticks.
+const (
+	ticksPerProcessCheck = 10
+	ticksPerReport       = 100
+)
 
-// programs lets a suite wait for real programs, such as git or helm, and for pipes.
+// programs lets a suite wait for real programs, such as git or helm, and for pipes. It is the suite's bubble.Pacer.
 //
 // A goroutine that would block on a file waits in the bubble instead, and tries again after any other use of a file. A pipe
-// within the process therefore stays deterministic. While a program runs, the goroutines also try again every real
-// millisecond.
+// within the process therefore stays deterministic. While a program runs, the goroutines also try again at every tick.
 type programs struct {
+	host    journal.Remarker
 	outside *Outside
 	bridge  *network.Bridge
 	// progress keeps the watchdogs quiet.
-	progress func()
-	waiting  []chan struct{}
-	// started holds the tick at which each running program started, by process ID.
-	started map[int]int
-	awaited map[int]bool
-	// outputs holds the outputPipes of the programs since pace has begun, and lastEnd the tick at which one has last ended.
-	outputs []string
-	lastEnd int
-	ticks   int
-	pacing  bool
+	progress  func()
+	waiting   []chan struct{}
+	processes processTable
+	signals   *signals
+	pace      pace
+	// hasStarted reports that the suite has started a program, and isPacing that the bridge is still open for one.
+	hasStarted, isPacing bool
+	ticks                int
+	// elapsed is programState.elapsed, as it was at the realNow of measuredAt.
+	elapsed    time.Duration
+	measuredAt int64
 }
 
 // RefusePrograms ends the run at the start of a program, which would change the user's files and miss the suite's copies.
@@ -70,34 +75,65 @@ func RefusePrograms(report func(program string)) {
 	}
 }
 
-// InstallPrograms lets the suite start programs and wait for them. progress keeps the watchdogs quiet meanwhile.
+// InstallPrograms lets the suite start programs, wait for them, and get signals. progress keeps the watchdogs quiet meanwhile.
 func InstallPrograms(h journal.Remarker, o *Outside, b *network.Bridge, progress func()) {
-	p := &programs{outside: o, bridge: b, progress: progress, started: map[int]int{}, awaited: map[int]bool{}}
+	p := &programs{host: h, outside: o, bridge: b, progress: progress}
+	p.processes = processTable{outside: o, running: map[int]*process{}, known: map[int]bool{}}
+	p.pace = pace{timers: map[uintptr]realTimer{}}
+	p.signals = installSignals(p.noteSignal)
+	bubble.SetPacer(p)
 	guarded := StartHook
 	StartHook = func(path string, args []string, attr *syscall.ProcAttr, start Starter) (int, error) {
 		if patched.Goroutine() == 0 {
-			return guarded(path, args, attr, start)
+			return guarded(path, args, attr, p.withRecord(start))
 		}
 		patched.EnterSimulator()
 		defer patched.LeaveSimulator()
 		h.Remark(wire.StartedProgram, filepath.Base(path))
-		b.Open()
-		pid, err := guarded(path, args, attr, start)
+		p.beginPacing()
+		pid, err := guarded(path, args, attr, p.withRecord(start))
 		if err == nil {
-			p.started[pid] = p.ticks
-			p.outputs = append(p.outputs, outputPipes(attr)...)
-		}
-		if !p.pacing {
-			p.pacing = true
-			go p.pace()
+			p.processes.add(pid, p.measure())
 		}
 		return pid, err
 	}
-	waitHook, blockedHook = p.wait, p.block
+	waitHook = p.wait
+	blockedHook = p.block
 	usedHook = func(fd int) {
 		if fd != fdFromHost && fd != fdToHost && patched.Goroutine() != 0 {
 			patched.AsSimulator(p.wake)
 		}
+	}
+}
+
+// withRecord keeps a child for which the clock does not wait, such as the agent's own shell, from being taken for an orphan.
+func (p *programs) withRecord(start Starter) Starter {
+	return func(path string, args []string, attr *syscall.ProcAttr) (int, error) {
+		pid, err := start(path, args, attr)
+		if err == nil && patched.IsOfSuite() {
+			patched.AsSimulator(func() { p.processes.known[pid] = true })
+		}
+		return pid, err
+	}
+}
+
+// beginPacing precedes the start of each program. A suite without programs pays for none of this.
+func (p *programs) beginPacing() {
+	p.bridge.Open()
+	p.isPacing = true
+	if p.hasStarted {
+		return
+	}
+	p.hasStarted = true
+	becomeSubreaper()
+	p.signals.catchTermination()
+	next := timerHook
+	timerHook = func(length time.Duration, repeats bool, firedAt *int64) time.Duration {
+		p.pace.forget(firedAt)
+		if next == nil {
+			return 0
+		}
+		return next(length, repeats, firedAt)
 	}
 }
 
@@ -126,82 +162,107 @@ func (p *programs) wait(pid int, wait func() (*os.ProcessState, error)) (state *
 	if patched.Goroutine() == 0 {
 		return wait()
 	}
-	if _, runs := p.started[pid]; !runs {
-		return wait()
-	}
 	patched.EnterSimulator()
 	defer patched.LeaveSimulator()
-	p.awaited[pid] = true
-	defer delete(p.awaited, pid)
-	var ended atomic.Bool
+	program := p.processes.running[pid]
+	if program != nil && program.isOrphan {
+		return nil, os.NewSyscallError("wait", syscall.ECHILD) // as under go test, where it is no child of the suite
+	}
+	defer delete(p.processes.known, pid)
+	if program == nil || program.isAwaited {
+		p.awaitRemoval(pid)
+		patched.AsSuite(func() { state, err = wait() })
+		return state, err
+	}
+	program.isAwaited = true
 	// The race detector must see the wait as the caller's, because it synchronizes with Process.Signal.
-	order := unsafe.Pointer(&ended)
+	order := unsafe.Pointer(program)
 	patched.RaceRelease(order)
 	defer patched.RaceAcquire(order)
 	p.outside.begin(func() {
 		patched.RaceAcquire(order)
 		patched.AsSuite(func() { state, err = wait() })
 		patched.RaceRelease(order)
-		ended.Store(true)
+		program.hasExited.Store(true)
 	})
-	for !ended.Load() {
-		p.block()
-	}
-	delete(p.started, pid)
-	p.lastEnd = p.ticks
-	p.wake() // the readers of the program's output find its end
+	p.awaitRemoval(pid)
 	return state, err
 }
 
-// pace controls virtual time for as long as programs run. At first that time stands still, so that a short program such as
-// kustomize does not change the run. If a program talks to the suite or goes on running, virtual time follows real time.
-func (p *programs) pace() {
-	hasWaiters := false
-	for len(p.started) > 0 || p.bridge.Connections > 0 || p.awaitsHeir(hasWaiters) {
+// awaitRemoval returns at the tick that finds a program ended, and so after all else that happens at this virtual time.
+func (p *programs) awaitRemoval(pid int) {
+	for p.processes.running[pid] != nil {
+		p.block()
+	}
+}
+
+// noteSignal gives a program the full patience to respond to a signal, so that its end is at the same virtual time in each run.
+func (p *programs) noteSignal(pid int) {
+	if program := p.processes.running[max(pid, -pid)]; program != nil {
+		program.undisturbedSince = p.measure()
+	}
+}
+
+// isBusy reports whether anything runs that the clock must wait for.
+func (p *programs) isBusy() bool { return len(p.processes.running) > 0 || p.bridge.Connections > 0 }
+
+// measure returns programState.elapsed.
+func (p *programs) measure() time.Duration {
+	now := realNow()
+	if p.isBusy() {
+		p.elapsed += time.Duration(max(now-p.measuredAt, 0)) // the machine's clock may have been set back
+	}
+	p.measuredAt = now
+	return p.elapsed
+}
+
+// IsActive implements bubble.Pacer.
+func (p *programs) IsActive() bool { return p.isPacing || p.signals.haveBeenReceived() }
+
+// Wait implements bubble.Pacer.
+func (p *programs) Wait() {
+	if p.isBusy() {
 		p.outside.Do(func() { time.Sleep(patched.TimerResolution) })
-		p.ticks++
-		if p.ticks%100 == 0 {
-			p.progress()
-			maps.DeleteFunc(p.started, func(pid, _ int) bool { return !p.awaited[pid] && hasEnded(pid) })
-		}
-		p.bridge.Accept()
-		hasWaiters = len(p.waiting) > 0
-		p.wake()
-		if p.bridge.IsUsed || p.anyRunsLong() {
-			time.Sleep(patched.TimerResolution)
-		}
+		p.tick()
+	} else {
+		p.bridge.Close()
+		p.isPacing = false
 	}
-	p.wake() // an heir may have ended since the last tick
-	p.bridge.Close()
-	p.pacing = false
-	p.outputs = nil
+	p.signals.deliver()
+	p.wake()
 }
 
-// awaitsHeir reports whether a goroutine may be waiting for the rest of an ended program's output. An heir that stays for longer
-// than frozenTicks is a daemon, which must not hold the suite to real time.
-func (p *programs) awaitsHeir(hasWaiters bool) bool {
-	const ticksToRead = 2 // by then, a reader has found the end of the output or waits again
-	switch since := p.ticks - p.lastEnd; {
-	case len(p.outputs) == 0 || since > frozenTicks:
-		return false
-	case since < ticksToRead:
-		return true
+// tick takes in what the programs have done.
+func (p *programs) tick() {
+	now := p.measure()
+	p.ticks++
+	isThorough := p.ticks%ticksPerProcessCheck == 0
+	hasEnd := p.processes.removeEnded(isThorough)
+	if hasEnd || isThorough {
+		p.processes.adoptOrphans(now)
 	}
-	return hasWaiters && hasHeir(p.outputs)
-}
-
-func (p *programs) anyRunsLong() bool {
-	for _, tick := range p.started {
-		if p.ticks-tick > frozenTicks {
-			return true
+	if hasEnd {
+		awaitSignals()
+	}
+	p.bridge.Accept()
+	isReportDue := p.ticks%ticksPerReport == 0
+	isScanDue := isReportDue && p.processes.hasSlowProcess(now)
+	if hasEnd || isScanDue {
+		filewatch.FileChanges.Add(1) // the watchers of files look for what the programs have written
+	}
+	if isReportDue {
+		p.progress()
+		for _, name := range p.processes.releaseDaemons(now) {
+			go p.host.Remark(wire.LastingOrphan, name) // the remark needs the run loop, which is the caller
 		}
 	}
-	return false
 }
 
-// hasEnded reports whether a program that nobody waits for is a zombie. On macOS, a zombie has no process group.
-func hasEnded(pid int) bool {
-	_, err := syscall.Getpgid(pid)
-	status, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat") // only Linux has the file
-	return err != nil || bytes.Contains(status, []byte(") Z "))
+// Step implements bubble.Pacer.
+func (p *programs) Step(timers []bubble.PendingTimer) time.Duration {
+	if !p.isBusy() {
+		return 0
+	}
+	now := p.measure()
+	return p.pace.step(programState{elapsed: now, isSlow: p.processes.hasSlowProcess(now), isTalking: p.bridge.IsUsed}, timers)
 }

@@ -32,7 +32,6 @@ const (
 // The kinds of Remark about the machine.
 const (
 	NoDescriptor RemarkKind = "descriptor" // an operation that fails because a socket is in memory
-	OwnSignal    RemarkKind = "signal"     // no subject: the suite has sent a signal to itself
 	EarlyClock   RemarkKind = "clock"      // the time from which a certificate is valid, which only the real clock has reached
 	// ProgramPort has a local address on which a started program may listen, and to which the suite cannot connect.
 	ProgramPort RemarkKind = "program-port"
