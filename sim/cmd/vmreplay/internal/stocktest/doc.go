@@ -8,6 +8,9 @@
 //   - run every test that stock go test runs in a passing package;
 //   - count only tests that have run and passed. Each test writes its own name to a log, which is the evidence.
 //
+// The tests of machineTemplates use the real machine, as with a deadline on a started program, or a signal. Stock go test judges
+// all of them in one package, and one module of each night has one of them in each package.
+//
 // The night's seeds depend on the date, and the name of each subtest has its seed. To repeat one module, or to run more of them:
 //
 //	VMREPLAY_NIGHT=1 go test ./sim/cmd/vmreplay/internal/stocktest -run Many -first 107 -modules 1

@@ -20,6 +20,10 @@ type testPackage struct {
 	variable string
 	// hasDependentTests reports that one Go test declares the specs of another. Shards may then give no verdict.
 	hasDependentTests bool
+	// testClause is the package clause of its test files.
+	testClause string
+	// usesMachine reports a test from machineTemplates, whose result the cache may decline.
+	usesMachine bool
 }
 
 // dice makes the choices for one module.
@@ -45,7 +49,10 @@ type generator struct {
 }
 
 var (
-	inProcess = []string{`panic("planted")`, `os.Exit(1)`, `log.Fatal("planted")`, `go panic("planted"); time.Sleep(time.Minute)`}
+	inProcess = []string{
+		`panic("planted")`, `os.Exit(1)`, `log.Fatal("planted")`, `go panic("planted"); time.Sleep(time.Minute)`,
+		`syscall.Kill(os.Getpid(), syscall.SIGKILL); time.Sleep(time.Minute)`,
+	}
 	// waysToFail holds the statements that fail in each context.
 	waysToFail = map[string][]string{
 		"main":    inProcess,
@@ -199,8 +206,8 @@ import (_ "embed"; "io/fs"; "os"; "path/filepath")
 var _, _, _ = fs.ValidPath, os.Getenv, filepath.Glob
 `
 	testImports = `
-import ("flag"; "fmt"; "log"; "os"; "runtime"; "testing"; "time"; "` + modulePath + `/evidence")
-var _, _, _, _, _, _, _ = flag.Parse, fmt.Sprint, log.Fatal, os.Exit, runtime.Goexit, time.Sleep, evidence.Log
+import ("flag"; "fmt"; "log"; "os"; "runtime"; "syscall"; "testing"; "time"; "` + modulePath + `/evidence")
+var _, _, _, _, _, _, _, _ = flag.Parse, fmt.Sprint, log.Fatal, os.Exit, runtime.Goexit, syscall.Kill, time.Sleep, evidence.Log
 `
 )
 
@@ -212,6 +219,8 @@ func writePackage(t *testing.T, d dice, p *testPackage, hasGinkgo bool) {
 	if d.oneIn(3) {
 		header, read = "package NAME_test\nimport \""+modulePath+"/NAME\"\n", "NAME.Read"
 	}
+	clause, _, _ := strings.Cut(header, "\n")
+	p.testClause = strings.ReplaceAll(clause, "NAME", p.name)
 	code := pick(d, "var isBroken = "+read, "var wasBroken = "+read+"()\nfunc isBroken() bool { return wasBroken }")
 	if hasGinkgo {
 		runner := pick(d, runners...)

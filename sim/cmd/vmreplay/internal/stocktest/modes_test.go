@@ -87,7 +87,7 @@ func (m *module) compareInAllModes() {
 	for _, p := range m.packages {
 		if m.oneIn(2) {
 			p.setBroken(m.t, !p.isBroken)
-		} else if slices.Contains(first.passing, p) {
+		} else if slices.Contains(first.passing, p) && !p.usesMachine {
 			unchanged = append(unchanged, p)
 		}
 	}

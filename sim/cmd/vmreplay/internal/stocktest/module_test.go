@@ -62,6 +62,9 @@ func newModule(t *testing.T, seed uint64, size int) *module {
 		name := fmt.Sprint("p", i)
 		p := &testPackage{name: name, dir: filepath.Join(m.dir, name)}
 		writePackage(t, m.dice, p, m.hasGinkgo)
+		if seed%modulesPerNight == machineSeed {
+			p.addMachineTest(t, pick(m.dice, machineTemplates...))
+		}
 		p.setBroken(t, m.oneIn(3))
 		m.packages = append(m.packages, p)
 	}

@@ -53,11 +53,15 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func compareModule(t *testing.T, seed uint64, size int) {
-	// go test does not see what a child process reads, and would otherwise reuse a result after an edit.
+// dependOnSources keeps go test from reusing a result after an edit of vmreplay. It does not see what a child process reads.
+func dependOnSources(t *testing.T) {
 	if err := filepath.WalkDir(filepath.Join(checkout, "sim"), func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func compareModule(t *testing.T, seed uint64, size int) {
+	dependOnSources(t)
 	t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { newModule(t, seed, size).compareInAllModes() })
 }
 
