@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"math/bits"
 	"os"
 	"os/signal"
 	"slices"
@@ -133,11 +134,13 @@ func (s *signals) deliver() {
 	for _, sig := range own {
 		deliverToHandlers(sig)
 	}
-	for sig, received := syscall.Signal(1), s.received.Swap(0); received != 0; sig, received = sig+1, received>>1 {
-		if received&1 != 0 {
-			exitIfFatal(sig)
-			deliverToHandlers(sig)
-		}
+	received := s.received.Swap(0)
+	for received != 0 {
+		bit := bits.TrailingZeros64(received)
+		received &^= 1 << bit
+		sig := syscall.Signal(bit + 1)
+		exitIfFatal(sig)
+		deliverToHandlers(sig)
 	}
 }
 
