@@ -44,13 +44,13 @@ setup() {
   assert_exit 1
 }
 
-@test "a deletion that waits for an absent sidecar is listed apart, and neither fails the gate nor hides a mistake" {
+@test "a deletion that waits for an absent sidecar is listed apart, leaves no verdict, and hides no mistake" {
   shrink_operator .
   mkdir sidecar
   printf 'package main\n\nimport "k8s.io/client-go/util/workqueue"\n\nfunc main() { workqueue.New().Add("operator.example/backup") }\n' >sidecar/main.go
   sed -i 's|Finalizers), finalizer)|Finalizers), finalizer, "operator.example/backup")|' cmd/widgets.go
   vmreplay try --jobs 1 --budget 1 --scenario widget-deleted -- -mistake=
-  assert_exit 0
+  assert_exit 3
   assert_line --partial 'done       0 new findings, 0 known, 1 doubtful'
   read_details
   assert_output --regexp $'\ndoubtful   these may be due to what the simulation lacks[^\n]*\n  1\\. The deletion of Widget example never finishes [^\n]*\n     needs sidecar\n'

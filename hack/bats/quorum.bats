@@ -13,7 +13,7 @@ search=(--budget 3 --histories 10 --upgrade-from none)
 
 @test "quorum has at most doubtful findings without its fake" {
   vmreplay try "${search[@]}" --min-coverage 0 --format json
-  assert_exit 0
+  assert_exit "$(json 'd.flatMap(r => r.findings).length > 0 ? 3 : 0')"
   assert_equal "$(json 'd.flatMap(r => r.findings).filter(f => !f.doubt).length')" 0
 }
 

@@ -41,14 +41,14 @@ func (o *operator) register() error {
 	return r
 }
 
-func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
+func TestTryListsADoubtfulFindingApartAndHasNoVerdict(t *testing.T) {
 	r, dir := newDialingRepository(t, "insists"), t.TempDir()
 	const needs, remedy = "an answer from ledger.example:7000", "vmreplay fake"
 	flags := "--budget 2 --scenario widget-created,widget-deleted --format json --update-baseline --baseline " + filepath.Join(dir, "known.yaml") + " --keep " + dir
 	for _, format := range []string{"junit", "markdown", "html"} {
 		flags += " --report " + format + "=" + filepath.Join(dir, format)
 	}
-	reports, err := finding.ReadReports([]byte(r.try(flags, exitOK)))
+	reports, err := finding.ReadReports([]byte(r.try(flags, exitInconclusive)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,6 +78,13 @@ func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
 		t.Errorf("expected no regression test, found %v", saved)
 	}
 	expect(t, []string{"run", found[0].ID, "--repeat", "2"}, exitFailed)
+}
+
+// The operator creates one ConfigMap too many, and also reports a metric to a host that nothing answers for.
+func TestACallWhoseAnswerNothingReadsLetsNoBugPass(t *testing.T) {
+	r := newPlainRepository(t, "stale")
+	r.replace("cmd/widgets.go", "	label, err := label(w)\n", "	_ = o.visit(\"http://metrics.example/reconciles\")\n	label, err := label(w)\n")
+	r.try("--budget 3 --scenario widget-created", exitInconclusive, "1 doubtful", "needs an answer from metrics.example")
 }
 
 func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
@@ -159,7 +166,7 @@ func TestInitAndTryAgreeAboutAnUnhealthySample(t *testing.T) {
 	t.Chdir(r.dir)
 	expect(t, []string{"init"}, exitOK)
 	recorded := r.read("vmreplay/scenarios/widget-created.yaml")
-	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--scenario", "widget-created,widget-deleted", "--keep", "vmreplay"}, exitOK, "doubtful")
+	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--scenario", "widget-created,widget-deleted", "--keep", "vmreplay"}, exitInconclusive, "doubtful")
 	if now := r.read("vmreplay/scenarios/widget-created.yaml"); now != recorded || strings.Contains(now, "same-end") {
 		t.Errorf("expected the scenario that init recorded, without a final state, found\n%s", now)
 	}

@@ -257,6 +257,12 @@ const (
 // IsUnsettled reports whether a finding is doubtful only because the search has ended before its analysis.
 func (f *Finding) IsUnsettled() bool { return f.Doubt == needsNovelty || f.Doubt == NeedsShrinking }
 
+// LacksInput reports whether a finding is doubtful for want of an input that the user can provide, such as a stub.
+func (f *Finding) LacksInput() bool { return f.Doubt != "" && f.lacksInput }
+
+// SetLacksInput says whether an input would settle the doubt about a finding.
+func (f *Finding) SetLacksInput(lacks bool) { f.lacksInput = lacks }
+
 // A Draft is the failing scenario of a finding, before it is saved.
 type Draft interface {
 	// Render returns the scenario as a file at path has to give it.

@@ -73,6 +73,7 @@ type Finding struct {
 	attachment any
 	guarded    bool
 	introduced bool
+	lacksInput bool // see LacksInput
 	// replacedTitle is the title that the run suggests, if the check has its own title.
 	replacedTitle string
 	// realFlags follow the ID in the command that replays the finding.

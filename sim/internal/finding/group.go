@@ -89,6 +89,7 @@ func (g *Group) merge(r *Report, f *Finding, w way) SetUpdate {
 		return Worse
 	case undoubted == wasUndoubted:
 		g.Shown.Consequence = max(g.Shown.Consequence, f.Consequence)
+		g.Shown.lacksInput = g.Shown.lacksInput || f.lacksInput
 		if !g.seen[w] {
 			g.seen[w] = true
 			g.list(r.Scenario, f, w)

@@ -191,7 +191,7 @@ func (f *Description) DoubtLines() []string {
 	if f.Doubt == "" {
 		return nil
 	}
-	lines := []string{"this is doubtful, and does not fail the search: it needs " + f.Doubt}
+	lines := []string{"this is doubtful: it needs " + f.Doubt}
 	if f.Remedy != "" { // the report of an earlier release has none
 		lines = append(lines, "to settle it, "+f.Remedy)
 	}

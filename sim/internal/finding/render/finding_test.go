@@ -240,7 +240,7 @@ func TestSummary(t *testing.T) {
   3. Bad                                                               drift   d
   2. Mild                                                              minor   b
   4. Accepted                                                  known, outage   c
-doubtful   these may be due to what the simulation lacks, and fail no gate
+doubtful   these may be due to what the simulation lacks
   1. Doubt                                                          doubtful   a
      needs a sidecar
      to settle it, run it

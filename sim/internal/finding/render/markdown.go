@@ -161,7 +161,7 @@ func (f *Description) item(state string) string {
 
 // markdownDoubt continues the item of a doubtful finding.
 func (f *Description) markdownDoubt() string {
-	text := markdownf(": it needs %s, and does not fail the search", f.Doubt)
+	text := markdownf(": it needs %s", f.Doubt)
 	if f.Remedy != "" {
 		text += markdownf("; to settle it, %s", f.Remedy)
 	}

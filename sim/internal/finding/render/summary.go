@@ -233,7 +233,7 @@ func (s *Summary) Render(l Layout) string {
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		if !f.Fails() && !f.Known && !apart {
-			text += fit(Section{Label: "doubtful", Text: "these may be due to what the simulation lacks, and fail no gate"})
+			text += fit(Section{Label: "doubtful", Text: "these may be due to what the simulation lacks"})
 			apart = true
 		}
 		for _, line := range f.head(l.columns() - 2) {

@@ -29,6 +29,7 @@ func (ff *FaultFree) judgeOf(sc *history.Scenario) func(*loop.Violation, *findin
 func (j doubter) judge(v *loop.Violation, f *finding.Finding) {
 	d := j.doubtAbout(v, f)
 	f.Doubt, f.Remedy = d.Needs, d.Remedy
+	f.SetLacksInput(d.LacksInput)
 	if j.reference != nil {
 		j.stages.Triage.Weigh(f, v.About.Scenario, j.reference.NeverReady)
 	}
@@ -48,7 +49,7 @@ func (j doubter) doubtAbout(v *loop.Violation, f *finding.Finding) doubt.Doubt {
 	run := f.Diagnosis.Run
 	if program := st.Subject.AbsentComponent(run); program != "" && consequence.HealingApplies(run.Scenario, f.Cause.Check) {
 		f.Rename(ids.OfMistake(ids.AbsentComponent, program, ""))
-		return doubt.Doubt{Needs: program, Remedy: "run that program too, or add a neighbour that removes its finalizer"}
+		return doubt.Doubt{Needs: program, Remedy: "run that program too, or add a neighbour that removes its finalizer", LacksInput: true}
 	}
 	failure := &doubt.SampleFailure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsTiming: v.NeedsTiming}
 	if !oracle.TraitsOf(f.Cause.Check).NeedsEvidence { // otherwise the plan has decided

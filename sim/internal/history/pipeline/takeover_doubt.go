@@ -23,5 +23,5 @@ func (b blockage) doubtAbout(hazard upgrade.HazardType) doubt.Doubt {
 	if !isUnfinishedWork || !b.waitsForAnswer() {
 		return doubt.Doubt{}
 	}
-	return doubt.Doubt{Needs: "an input that the " + b.kind + " waits for", Remedy: "answer the question of vmreplay try --kind " + b.kind}
+	return doubt.Doubt{Needs: "an input that the " + b.kind + " waits for", Remedy: "answer the question of vmreplay try --kind " + b.kind, LacksInput: true}
 }

@@ -34,6 +34,7 @@ func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *run
 			d := blocked.doubtAbout(h.Type)
 			f.Doubt = d.Needs
 			f.Remedy = d.Remedy
+			f.SetLacksInput(d.LacksInput)
 		},
 	})
 }

@@ -148,7 +148,7 @@ func (t *target) answer() string {
 // obstacle describes the lack of a real answer from a target.
 func (t *target) obstacle() *Obstacle {
 	const fake = "replace the Go function that makes the call, with vmreplay fake"
-	o := &Obstacle{Doubt: Doubt{Needs: t.answer(), Remedy: fake}, Problem: "the operator never got " + t.answer(), isCall: true}
+	o := &Obstacle{Doubt: Doubt{Needs: t.answer(), Remedy: fake, LacksInput: true}, Problem: "the operator never got " + t.answer(), isCall: true}
 	switch key, _ := t.advice.Stub(); {
 	case t.guessed:
 		o.Needs += " that is not guessed"

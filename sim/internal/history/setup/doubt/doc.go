@@ -39,6 +39,8 @@
 //     cover workloads, their volumes or the data of ConfigMaps and Secrets, because an operator may rightly hold those back
 //     until its application answers.
 //
+// A doubt that the user can settle with an input, such as a stub, leaves the command without a verdict: see Doubt.LacksInput.
+//
 // The user's own scenarios state what counts as wrong, so they have no Reference, and only BackOff applies to them.
 //
 // # Limits

@@ -48,7 +48,7 @@ func (ref *Reference) Judge(f *SampleFailure) Doubt {
 	if i := slices.IndexFunc(f.Run.Violations, func(v run.OracleFailure) bool { return v.Check == f.Check }); i >= 0 {
 		q.violation = &f.Run.Violations[i]
 	}
-	return cmp.Or(q.missingInput(), q.exactTiming(), Doubt(f.Excuse))
+	return cmp.Or(q.missingInput(), q.exactTiming(), Doubt{Needs: f.Excuse.Needs, Remedy: f.Excuse.Remedy})
 }
 
 // JudgeUnfinished is like Judge for a failure that a stopped search has neither shrunk nor repeated. Nothing then shows that
@@ -194,6 +194,8 @@ func (q *inquiry) waitsForReadiness() Doubt {
 	return Doubt{
 		Needs:  "a " + q.run.Sample.GetKind() + " that becomes ready",
 		Remedy: "provide what the sample waits for, which the summary names under blocked",
+
+		LacksInput: true,
 	}
 }
 

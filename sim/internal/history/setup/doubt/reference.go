@@ -14,6 +14,9 @@ type Doubt struct {
 	Needs string
 	// Remedy tells the user how to settle the doubt.
 	Remedy string
+	// LacksInput reports that only an input which the user can provide is missing, such as a stub. The failure may then
+	// well be a bug. With any other doubt, a control run or the operator's own words speak against the failure.
+	LacksInput bool
 }
 
 // An Obstacle is what keeps a run from being healthy.

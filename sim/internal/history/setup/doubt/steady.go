@@ -56,6 +56,7 @@ func (ref *Reference) Observe(longer *run.Result) {
 	}
 	if calls := r.calls(); len(calls) > 0 {
 		ref.Obstacle.Remedy, ref.Obstacle.isOwn = calls[0].obstacle().Remedy, false
+		ref.Obstacle.LacksInput = true
 	} else if cluster := r.unschedulable(); cluster != nil {
 		ref.Obstacle = cluster
 	}
@@ -128,6 +129,8 @@ func (r *sampleRun) unschedulable() *Obstacle {
 		Doubt: Doubt{
 			Needs:  "a cluster that can schedule the " + refused[i].String(),
 			Remedy: "add the StorageClass or the Node that the pod needs to the installation",
+
+			LacksInput: true,
 		},
 		Problem: "the " + refused[i].String() + " cannot be scheduled",
 	}

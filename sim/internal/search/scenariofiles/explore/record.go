@@ -64,16 +64,22 @@ func RecordFindings(record *verdict.Record, reports []*finding.Report, gate cons
 	recordInconclusiveRuns(record, reports)
 }
 
-// recordUnsettled leaves no verdict for a failure that was seen, and that a finished analysis could have made fail the gate.
+// recordUnsettled leaves no verdict for a failure that was seen, and that a finished analysis or a missing input could
+// have made fail the gate.
 func recordUnsettled(record *verdict.Record, reports []*finding.Report, gate consequence.Level) {
 	for _, r := range reports {
 		for i := range r.Findings {
 			settled := r.Findings[i]
 			settled.Doubt = ""
 			settled.MarkIntroduced()
-			if f := &r.Findings[i]; f.IsUnsettled() && fails(r, &settled, gate) {
-				item := verdict.Item{Kind: verdict.Requirement, Name: "the analysis of " + f.ID}
+			f := &r.Findings[i]
+			item := verdict.Item{Kind: verdict.Requirement, Name: "the analysis of " + f.ID}
+			switch {
+			case !fails(r, &settled, gate):
+			case f.IsUnsettled():
 				record.Set(item, verdict.Unfinished, "the search ended before it had finished the analysis of "+f.ID+": "+f.Remedy)
+			case f.LacksInput():
+				record.Set(item, verdict.Unfinished, "the doubtful finding "+f.ID+" needs "+f.Doubt+": "+f.Remedy)
 			}
 		}
 	}

@@ -26,6 +26,10 @@ func TestTheRecordOfASearch(t *testing.T) {
 	fresh := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Minor})
 	outage := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Outage})
 	unsettled := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Drift, Doubt: finding.NeedsShrinking})
+	lacking := finding.Finding{ID: "0badc0de", Consequence: consequence.Drift, Doubt: "an answer"}
+	lacking.SetLacksInput(true)
+	acceptedLacking := lacking
+	acceptedLacking.Known = &finding.Known{}
 	introduced := func(add func(*finding.Report)) func(*finding.Report) {
 		return func(r *finding.Report) {
 			add(r)
@@ -48,7 +52,10 @@ func TestTheRecordOfASearch(t *testing.T) {
 		{name: "nothing is found", report: unchanged, headline: "nothing was found ("},
 		{name: "a new finding", report: fresh, code: 1, headline: "1 new finding"},
 		{name: "a known finding", report: withFinding(finding.Finding{ID: "0badc0de", Known: &finding.Known{}})},
-		{name: "a doubtful finding", report: withFinding(finding.Finding{ID: "0badc0de", Doubt: "an answer"})},
+		{name: "a doubtful finding", report: withFinding(finding.Finding{ID: "0badc0de", Doubt: "the exact latencies of its run"})},
+		{name: "a stub would settle a doubt", report: withFinding(lacking), code: 3, headline: "no verdict"},
+		{name: "a stub would settle a doubt below the gate", session: Session{FailOn: consequence.Outage}, report: withFinding(lacking)},
+		{name: "a stub would settle the doubt about a known finding", report: withFinding(acceptedLacking)},
 		{name: "an analysis is cut short", report: unsettled, code: 3, headline: "no verdict"},
 		{name: "an analysis below the gate is cut short", session: regression, report: unsettled},
 		{name: "an update accepts no failure without its analysis", session: Session{UpdateBaseline: true}, report: unsettled, code: 3},
