@@ -77,6 +77,8 @@ func TestASearchWaitsForARetry(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
+	// The back-off grows to minutes if the user stores the Secret that much later, so that step is free.
+	write(t, ".", map[string]string{"order.yaml": strings.Replace(readFile(t, "order.yaml"), "at: 5s", `when: "true", after: 5s`, 1)})
 	expect(t, strings.Fields("run order.yaml --budget 30 --jobs 1"), exitOK, "30 schedules, 0 failed")
 	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first --bound 1m"), exitFailed, "the state recovers after")
 

@@ -212,7 +212,7 @@ func (r *Report) statistics() (lines []string) {
 		say("  and %d more", more)
 	}
 	if r.Unplayed > 0 {
-		say("incomplete %d schedules kept the scenario from running to its end, and failed no other check", r.Unplayed)
+		say("incomplete %d schedules kept the scenario from running as it is written, and have no finding", r.Unplayed)
 	}
 	return lines
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
@@ -21,7 +20,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // playerOf returns a faults.Player for a built-in scenario.
@@ -96,7 +94,7 @@ func TestReportedLineIsReached(t *testing.T) {
 }
 
 // TestRacesOfMigrations checks that a search finds the two races in Kube-OVN's released handler,
-// and that each patch ends one. No stall of a watch is long enough to make a patch's back-off miss the deadline.
+// and that each patch ends one. The budget ends before the stalls of minutes.
 func TestRacesOfMigrations(t *testing.T) {
 	const noPod, noNode = "no pod with label", "has no spec.nodeName"
 	tests := []struct {
@@ -130,6 +128,16 @@ func TestRacesOfMigrations(t *testing.T) {
 				t.Errorf("%d findings, want %d", len(r.Findings), len(test.whys))
 			}
 		})
+	}
+}
+
+// After the longest stall, the patched handler leaves the port as it is for another eleven minutes. Baselines hold that
+// finding under this ID.
+func TestAStallOutlastsTheRetriesOfMigrations(t *testing.T) {
+	r := searched(t, "scenarios/ovn/live-migration.yaml", "scheduling-retry", faults.Options{Budget: 80})
+	i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool { return f.ID == "f919acd4" })
+	if i < 0 || !slices.ContainsFunc(r.Findings[i].Schedule, fault.IsStall) {
+		t.Errorf("expected the finding f919acd4 with a stall, found %+v", r.Findings)
 	}
 }
 
@@ -177,6 +185,7 @@ func TestRacesOfPlacement(t *testing.T) {
 		t.Skip("nightly: two searches of 1,000 schedules")
 	}
 	const (
+		path      = "scenarios/deckhouse/node-selector-edited-after.yaml"
 		starting  = "which is Starting: none of them takes a restart"
 		behind    = "which is ErrorUnschedulable: "
 		caches    = "nothing to delete: the caches do not agree on a pod"
@@ -191,7 +200,6 @@ func TestRacesOfPlacement(t *testing.T) {
 		{"placement", []string{behind, caches, refused, halfDone}},
 		{"placement-ee", []string{starting, behind, caches, refused, halfDone}},
 	}
-	path := earlierEdit(t)
 	worker := commandWorker(t)
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
@@ -220,20 +228,6 @@ func TestRacesOfPlacement(t *testing.T) {
 			}
 		})
 	}
-}
-
-// earlierEdit returns a copy of node-selector-edited-after whose edit comes within fault.LongestStall of the VM's start. Two of the
-// races need an event of that start to arrive after the edit.
-func earlierEdit(t *testing.T) string {
-	t.Helper()
-	const name = "node-selector-edited-after.yaml"
-	text, err := scenarios.FS.ReadFile("deckhouse/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(t.TempDir(), name)
-	testfiles.Write(t, path, strings.Replace(string(text), "at: 61s", "at: 31s", 1))
-	return path
 }
 
 // commandWorker returns a function that creates search workers from the vmreplay command. It builds

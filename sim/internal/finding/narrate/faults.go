@@ -60,6 +60,9 @@ func injected(sc *run.LoadedScenario, s *engine.Step, f engine.Fault) string {
 	if f.Effect == nil {
 		return what + " is " + span(f.Delay) + " late"
 	}
+	if fault.IsStall(f) {
+		return fmt.Sprintf("%s misses %s: its watch is dead for %s, and it then relists", who, news(s.Point), span(f.Delay))
+	}
 	if f.Delay > 0 {
 		what += ", " + span(f.Delay) + " late,"
 	}

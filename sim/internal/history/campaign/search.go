@@ -185,6 +185,7 @@ func (s *Searcher) Player(t *loop.T, path string) (*faults.Player, error) {
 	}
 	done() // the programs belong to the setup.RunFolder, and stay
 	q := s.Session.Query(&starts[0], s.Session.Options)
+	q.Setting.Reorders = true
 	return faults.Open(t, q.Setting, q.Simulate)
 }
 
@@ -204,6 +205,7 @@ func (one *faultSearch) query() *faults.Query {
 	q := s.Session.Query(one.start, s.Session.Options)
 	q.Task, q.Course = one.task, &one.earlier.course
 	q.Setting.AwaitsRetries = one.scenario == nil || one.guided == nil // a reported symptom counts even if it recovers
+	q.Setting.Reorders = one.scenario != nil
 	q.Found = func(running *faults.Search, f *finding.Finding) {
 		err := one.report(running, f)
 		s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)

@@ -23,12 +23,8 @@ func (d *delay) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{r.Duration("delay", "the length of the delay", &d.by, 1)}
 }
 
-// LongestStall is how long a watch can be silent before client-go gives up its connection and watches again: 30 seconds without
-// a frame, and 15 seconds for the answer to a ping.
-const LongestStall = 45 * time.Second
-
-// watchDelays are the delays that a search tries for a watch event.
-var watchDelays = []time.Duration{time.Second, LongestStall, 20 * time.Millisecond}
+// watchDelays are the delays that a search tries for a watch event. A longer silence is a Stall.
+var watchDelays = []time.Duration{time.Second, LongestLag, 20 * time.Millisecond}
 
 // eventDelays are the delays that a search tries for the user and for the work of a component, those that expose most bugs first. One second
 // outlasts the work of a simulated cluster component, 400 seconds nearly everything, and one minute

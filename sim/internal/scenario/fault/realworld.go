@@ -9,6 +9,9 @@ import (
 
 // Means describes what a fault corresponds to in a real cluster.
 func Means(f engine.Fault) string {
+	if IsStall(f) {
+		return "a watch whose connection dies unnoticed, as behind a proxy or a load balancer, until the client relists"
+	}
 	for _, s := range faultTypes {
 		if f.Effect != nil && s.of == reflect.TypeOf(f.Effect) {
 			return s.Means
@@ -22,7 +25,7 @@ func Means(f engine.Fault) string {
 		return "a request or a reaction that takes longer, as on a busy server"
 	case late <= 5*time.Second:
 		return "a slightly late watch event, as on any busy API server or controller"
-	case late <= LongestStall:
+	case late <= LongestLag:
 		return "a watch that stalls for seconds, as when an API server restarts or the network drops packets"
 	}
 	return "a watch that stalls for longer than a dead connection lasts, as when the API server's watch cache is stuck: that is rare"

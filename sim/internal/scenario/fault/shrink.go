@@ -80,5 +80,9 @@ func Simpler(f engine.Fault) [][]engine.Fault {
 	for _, e := range less(f.Effect) {
 		same = append(same, engine.Fault{Point: f.Point, Effect: e})
 	}
-	return append(all, same)
+	all = append(all, same)
+	if IsStall(f) {
+		all = append(all, shorterStalls(f))
+	}
+	return all
 }

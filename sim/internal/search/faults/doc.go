@@ -15,7 +15,7 @@
 // A Search starts with the run without faults. Next come batches of faults of
 // one type, such as a relist at every deletion, delaying every event of one watch or failing every first write, which show
 // quickly whether any of them matters. For an author's scenario, they take turns with the schedules of package predict. It then goes from small schedules to large ones: each single
-// fault, writes that keep failing, outages of external systems, pairs of faults, PCT schedules and random schedules. The
+// fault, watches that stall for minutes, writes that keep failing, outages of external systems, pairs of faults, PCT schedules and random schedules. The
 // coverage of the single faults selects the first pairs: see Lead.
 //
 // Some single faults would only repeat what another does: the delay of an event that nothing reads in the
@@ -33,6 +33,8 @@
 //
 // # Limits of the faults
 //
+//   - A timeline event with a fixed time keeps its place in the order of the events: see userOrder.
+//   - A stall is combined with no other fault, and a search with Options.Longest has none.
 //   - A search never injects a 401. It injects a 409 only through concurrentWrite, because a controller may rightly
 //     wait for the watch event that follows a real conflict. It injects no bare 422 either.
 //   - concurrentWrite changes only the resourceVersion, so a search does not find code that overwrites another client's

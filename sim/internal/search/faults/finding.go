@@ -125,7 +125,7 @@ func (s *Search) shrink(f *failure, failed *run.Result) (reduction, *run.Result)
 			return false
 		}
 		r := s.player.run(t)
-		if !s.player.outcome(r).shows(f.cause) {
+		if !s.player.outcome(r, t).shows(f.cause) {
 			return false
 		}
 		failed, f.schedule = r, slices.Clone(t)

@@ -23,8 +23,8 @@ type ScheduleOutcome struct {
 	strays  bool   // the run lacks what Guided.Keeps asks for
 	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string
-	// Unplayed is true if the only problem was a timeline event that failed or never happened.
-	// The run did not test the scenario.
+	// Unplayed is true if the only problem was a timeline event that failed or never happened, or if the failure
+	// proves nothing: see provesNothing. The run did not test the scenario.
 	Unplayed bool
 	Hash     uint64 // the hash of the trace
 	// Order is a hash of the run's sequence of steps and their outcomes, ignoring their times.

@@ -26,7 +26,7 @@ type pctPlan struct {
 
 	points  []engine.Point
 	threads []int                 // the PCT thread that each decision point belongs to
-	room    map[int]time.Duration // by index in points: the time from a timeline event to the next one on its object, which a delay must not overtake
+	room    map[int]time.Duration // by index in points: the generator's room of a timeline event, which a delay must stay below
 	longest time.Duration
 }
 
@@ -43,9 +43,7 @@ func (g generator) pct(depth int, longest time.Duration, in windows) pctPlan {
 			numbers[thread] = len(numbers)
 		}
 		if pt.Process == engine.User {
-			if next := g.nextUserStep(i); next >= 0 {
-				c.room[len(c.points)] = g.reference.steps[next].At - g.reference.steps[i].At
-			}
+			c.room[len(c.points)] = g.room(i)
 		}
 		c.points = append(c.points, pt)
 		c.threads = append(c.threads, numbers[thread])

@@ -11,6 +11,9 @@ import (
 // minSingles is how many single faults are tried before any pair, however small the budget is.
 const minSingles = 30
 
+// earlyStalls is how many stalls follow the predicted schedules. A search with a time limit may never get beyond the single faults.
+const earlyStalls = 8
+
 // A phase is a series of schedules that are generated on demand.
 type phase struct {
 	name string
@@ -64,9 +67,16 @@ func (s *Search) search() error {
 		s.report.Skipped = s.choices.skipped(0)
 		return nil
 	}
+	var stalls []fault.Schedule
+	if s.o.Longest == 0 {
+		stalls = s.player.generator().stalls(windows(s.o.Windows).from(s.o.Shared))
+	}
 	if most := left / 4; s.o.Predicts && s.o.Depth > 1 && most > 0 && !s.over() {
 		predicted = predictedFor(s.player, windows(s.o.Windows).from(s.o.Shared))
 		predicted = predicted[:min(len(predicted), most)]
+		early := min(len(stalls), earlyStalls, most-len(predicted))
+		predicted = append(predicted, stalls[:early]...)
+		stalls = stalls[early:]
 	}
 	left -= len(together) + len(predicted)
 	singles := min(len(s.all), left)
@@ -85,7 +95,7 @@ func (s *Search) search() error {
 	if err := s.play(remembered{s.o.Memory}.inTurn(first)...); err != nil {
 		return err
 	}
-	deeper, _ := numberPhases(next, plan.deeper(singles, left-singles)...)
+	deeper, _ := numberPhases(next, plan.deeper(stalls, singles, left-singles)...)
 	return s.play(deeper...)
 }
 
@@ -134,13 +144,15 @@ func distinct(all []fault.Schedule) []fault.Schedule {
 	})
 }
 
-// deeper returns the search phases that follow the most promising single faults. Each gets up to half
-// of the remaining budget: pairs of faults, starting with writes that keep failing, outages, and pairs whose
+// deeper returns the search phases that follow the most promising single faults. Stalls get up to a quarter
+// of the remaining budget. Each other phase gets up to half of the rest: pairs of faults, starting with writes that keep failing, outages, and pairs whose
 // first fault reached new coverage; the other single faults; and PCT, up to the expected number of
 // schedules for its depth. Random schedules use the rest.
-func (plan phasePlanner) deeper(singles, left int) []phase {
+func (plan phasePlanner) deeper(stalls []fault.Schedule, singles, left int) []phase {
 	s := plan.search
 	counts, seed, memory := &s.report.Schedules, s.player.Seed, remembered{s.o.Memory}
+	stalls = stalls[:min(len(stalls), left/4)]
+	left -= len(stalls)
 	var lasting, drawn []fault.Schedule
 	if s.o.Depth > 1 {
 		lasting = s.player.generator().persistentlyFailingWrites(windows(s.o.Windows).from(s.o.Shared))
@@ -148,7 +160,7 @@ func (plan phasePlanner) deeper(singles, left int) []phase {
 			lasting = append(s.player.generator().failedWrites(windows{{Until: s.o.Shared}}), lasting...)
 		}
 		_, outages := s.player.generator().systemOutages(windows(s.o.Windows).from(s.o.Shared))
-		lasting = append(lasting, outages...)
+		lasting = slices.Concat(lasting, outages, s.player.generator().hurriedTogether(windows(s.o.Windows).from(s.o.Shared)))
 		lasting = lasting[:min(len(lasting), left/8)]
 		all := pairsOf(s.singles, s.player.reference.outcome.Order)
 		drawn = s.followed.first(left / 4)
@@ -162,6 +174,7 @@ func (plan phasePlanner) deeper(singles, left int) []phase {
 	pct := s.pct.within(left / 2)
 	anything := slices.Concat(slices.Collect(slices.Chunk(s.all, 1)), s.extra)
 	return []phase{
+		{name: "stalled watches", count: &counts.Singles, n: len(stalls), omits: memory.hasPassed, make: func(i int) fault.Schedule { return stalls[i] }},
 		{name: "lasting failures", count: &counts.Together, n: len(lasting), omits: memory.hasPassed, make: func(i int) fault.Schedule { return lasting[i] }},
 		{name: "pairs", count: &counts.Pairs, n: len(drawn), omits: memory.hasPassed, make: func(i int) fault.Schedule { return s.capDelays(drawn[i]) }},
 		{name: "other single faults", count: &counts.Singles, n: others, omits: memory.hasPassed, make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[singles+i]} }},

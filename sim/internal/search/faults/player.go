@@ -28,7 +28,11 @@ type Setting struct {
 	// Zero means DefaultBound.
 	Bound time.Duration
 	// AwaitsRetries lets a run pass that misses Bound only because a retry, which then repairs the state, is still due.
+	// A run with a stall always does so, because the stall itself has let the back-off grow to minutes.
 	AwaitsRetries bool
+	// Reorders frees the order of the timeline events on different objects. It suits a generated scenario, whose order no
+	// author has chosen.
+	Reorders bool
 	// Subjects, if set, are the controller implementations to run instead of the built-in ones.
 	Subjects []run.RunnableController
 	// Tree is set if the controllers are built from a source tree.
@@ -100,7 +104,8 @@ type referenceRun struct {
 	detailed *run.Result     // the same run with call stacks, recorded on demand
 	cached   map[string]bool // see cachedKinds; computed on demand
 
-	keys map[queueKey]*check.Key // the work queues at the end, if the player awaits retries
+	keys  map[queueKey]*check.Key // the work queues at the end
+	order userOrder
 }
 
 // Open executes a scenario without added faults, and fails if that run hangs or is nondeterministic. Only the task t may
@@ -147,18 +152,17 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 		w.ground[g] = true
 	}
 	w.hashes, _ = orderHashes(r.Trace)
-	if p.AwaitsRetries {
-		w.keys = keysAtEnd(p.Scenario, r.Trace)
-	}
+	w.keys = keysAtEnd(p.Scenario, r.Trace)
+	w.order = userOrderOf(&p.Setting, r, p.underTest)
 	p.reference = w
 	p.analyzer = cause.New(r, faults).Among(p.programs())
-	p.reference.outcome = p.outcome(r)
+	p.reference.outcome = p.outcome(r, faults)
 }
 
 // PlayOne runs one schedule.
 func (p *Player) PlayOne(s fault.Schedule) *ScheduleOutcome {
 	r := p.runWarm(s)
-	o := p.outcome(r)
+	o := p.outcome(r, s)
 	if len(s) == 1 && r.Status == run.Judged && !o.Red { // only single faults that pass are later combined into pairs
 		o.Lacks = p.missingSteps(r.Trace)
 	}
@@ -170,7 +174,8 @@ func (p *Player) run(s fault.Schedule) *run.Result { return p.replay(s, false) }
 func (p *Player) replay(s fault.Schedule, exchanges bool) *run.Result {
 	c := loop.Case{Schedule: s, Stacks: exchanges}
 	r := p.execute(c)
-	if p.AwaitsRetries && len(s) > 0 {
+	awaitsRetries := p.AwaitsRetries || slices.ContainsFunc(s, fault.IsStall)
+	if awaitsRetries && len(s) > 0 {
 		r = p.awaitRetries(r, c)
 	}
 	if r.Status != run.Judged && r.Status != run.Aborted {
@@ -245,8 +250,8 @@ func (s *Setting) test(path string) string {
 	return s.Tree.Test(path)
 }
 
-// outcome extracts what a search needs from the result of a run.
-func (p *Player) outcome(r *run.Result) *ScheduleOutcome {
+// outcome extracts what a search needs from the result of the run of a schedule.
+func (p *Player) outcome(r *run.Result, s fault.Schedule) *ScheduleOutcome {
 	o := &ScheduleOutcome{Status: string(r.Status), Detail: r.Detail, Hash: r.Trace.Hash}
 	if r.Status != run.Judged {
 		return o
@@ -260,11 +265,28 @@ func (p *Player) outcome(r *run.Result) *ScheduleOutcome {
 	o.Unplayed = len(failed) == 0 && slices.ContainsFunc(r.Failed(), func(c string) bool { return c != check.ScheduleApplies })
 	o.Unapplied = r.Unapplied
 	o.Red = len(failed) > 0
+	if o.Red && provesNothing(p, r, s) {
+		o.Red = false
+		o.Unplayed = true
+	}
 	if o.Red {
 		o.Cause, o.message = p.analyzer.Cause(r), p.analyzer.FirstFailed(r).Message
 		o.strays = p.keeps != nil && !p.keeps(r)
 	}
 	return o
+}
+
+// provesNothing reports whether the failing run of a schedule has left what the scenario describes, so that sound code could fail
+// too. A built-in check, such as that for panics, holds in every order of the timeline.
+func provesNothing(p *Player, r *run.Result, s fault.Schedule) bool {
+	failed := p.analyzer.FirstFailed(r)
+	if p.analyzer.FailsAnyway(failed.Name) {
+		return false
+	}
+	if !cause.IsBuiltIn(failed.Name) && p.reference.order.isBroken(r, failed.At) {
+		return true
+	}
+	return slices.ContainsFunc(s, func(f engine.Fault) bool { return fault.IsStall(f) && stallExplains(f, r, failed, p.underTest) })
 }
 
 // orderHashes returns a hash of each step and of the whole run, ignoring times and

@@ -21,13 +21,13 @@ type Assignment struct {
 	Variant string
 	Seed    uint64
 	Bound   time.Duration
-	// AwaitsRetries is that of the Setting.
-	AwaitsRetries bool
+	// AwaitsRetries and Reorders are those of the Setting.
+	AwaitsRetries, Reorders bool
 }
 
 // Task returns the Assignment from which a worker process recreates s.
 func (s *Setting) Task() Assignment {
-	return Assignment{s.Scenario.Pos.File, s.Variant, s.Seed, s.Bound, s.AwaitsRetries}
+	return Assignment{s.Scenario.Pos.File, s.Variant, s.Seed, s.Bound, s.AwaitsRetries, s.Reorders}
 }
 
 // Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
@@ -44,7 +44,10 @@ func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignmen
 	if err != nil {
 		return err
 	}
-	p, err := Open(nil, Setting{Scenario: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, AwaitsRetries: task.AwaitsRetries, Subjects: subjects, Tree: source}, simulate)
+	p, err := Open(nil, Setting{
+		Scenario: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound,
+		AwaitsRetries: task.AwaitsRetries, Reorders: task.Reorders, Subjects: subjects, Tree: source,
+	}, simulate)
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func (r *reduction) fails(of *Player, s fault.Schedule, c cause.Cause) bool {
 		return false
 	}
 	r.failing = r.player.run(s)
-	o := r.player.outcome(r.failing)
+	o := r.player.outcome(r.failing, s)
 	if of.analyzer.FailsAnyway(c.Check) != r.player.analyzer.FailsAnyway(c.Check) {
 		return false
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
@@ -26,7 +27,7 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 		return r
 	}
 	deadline := p.analyzer.FirstFailed(r).At
-	retrying := retryingProcesses(p, r, deadline)
+	retrying := retryingProcesses(p, r, deadline, slices.ContainsFunc(c.Schedule, fault.IsStall))
 	if len(retrying) == 0 {
 		return r
 	}
@@ -48,15 +49,20 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 
 // retryingProcesses returns the processes that may have a retry due after the deadline of a failing run, each with the latest time
 // of that retry. The work queues tell a retry from a resync, which would hide a missing requeue or watch. Without a traced queue
-// only the time does: a back-off that doubles never waits for longer than it has been failing.
-func retryingProcesses(p *Player, r *run.Result, deadline time.Duration) map[string]time.Duration {
+// only the time does: a back-off that doubles never waits for longer than it has been failing. After a stall,
+// any retry counts, because minutes of failures also make a back-off with jitter or another factor that long.
+func retryingProcesses(p *Player, r *run.Result, deadline time.Duration, hasStall bool) map[string]time.Duration {
 	if state := p.analyzer.Cause(r).State; state == check.KeyDropped || state == check.KeyLost {
 		return nil
 	}
 	processes := map[string]time.Duration{}
-	if faultsEnd := deadline - p.Bound; 2*faultsEnd > deadline {
+	latest := 2 * (deadline - p.Bound)
+	if hasStall {
+		latest = r.Trace.End + consequence.PastBackoff
+	}
+	if latest > deadline {
 		for process := range p.underTest {
-			processes[process] = 2 * faultsEnd
+			processes[process] = latest
 		}
 	}
 	keys := keysAtEnd(p.Scenario, r.Trace)

@@ -35,7 +35,7 @@ func TestOnlyARetryThatIsDueExcusesALateState(t *testing.T) {
 	}
 }
 
-func TestNoWatchStallsLongerThanAClientAllows(t *testing.T) {
+func TestNoEventIsLaterThanAConnectionLasts(t *testing.T) {
 	g := player(t, "all").generator()
 	all := g.singleFaults(nil)
 	pct := g.pct(2, 0, nil)
@@ -48,8 +48,8 @@ func TestNoWatchStallsLongerThanAClientAllows(t *testing.T) {
 			stalls = append(stalls, f.Delay.Truncate(time.Second)) // PCT adds milliseconds for the priority
 		}
 	}
-	if longest := slices.Max(stalls); longest != fault.LongestStall {
-		t.Errorf("want stalls of up to %s, got %s", fault.LongestStall, longest)
+	if longest := slices.Max(stalls); longest != fault.LongestLag {
+		t.Errorf("want stalls of up to %s, got %s", fault.LongestLag, longest)
 	}
 }
 

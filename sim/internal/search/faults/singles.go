@@ -92,16 +92,10 @@ func (g generator) eachWrite(user *engine.Step, until time.Duration, delay func(
 	return all
 }
 
-// keepUserOrder drops the faults that would move the timeline event at step i past the next
-// timeline event on the same object. Deleting an object before creating it, or applying an old spec
-// after its correction, would be a different scenario.
+// keepUserOrder drops the faults that would move the timeline event at step i past one that it must precede.
 func (g generator) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
-	steps := g.reference.steps
-	next := g.nextUserStep(i)
-	if next < 0 {
-		return all
-	}
-	return slices.DeleteFunc(all, func(f fault.Trial) bool { return steps[i].At+f.Lasts() >= steps[next].At })
+	room := g.room(i)
+	return slices.DeleteFunc(all, func(f fault.Trial) bool { return f.Lasts() >= room })
 }
 
 // nextUserStep returns the step index of the next timeline event on the same object as the timeline

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // Each single fault appears once, the list is deterministic, and simulated cluster components are
@@ -46,11 +47,16 @@ func TestSingleFaults(t *testing.T) {
 	}
 }
 
-// Timeline events on one object keep their order. A ConfigMap is created at 1.1 s and edited at 5
+// Even free timeline events keep their order on one object. A ConfigMap is created at 1.1 s and edited at 5
 // s, so a delayed or repeated creation must come before the edit.
 func TestUserActionsKeepTheirOrder(t *testing.T) {
 	latest, repeats := map[string]time.Duration{}, map[string]int{}
-	for _, f := range player(t, "none").generator().singleFaults(nil) {
+	loaded, _ := open(t)
+	p, err := NewPlayer(t, Setting{Scenario: loaded, Variant: "none", Seed: 1, Reorders: true, Subjects: []run.RunnableController{web}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range p.generator().singleFaults(nil) {
 		latest[f.Point] = max(latest[f.Point], f.Delay)
 		if _, again := f.Effect.(fault.Repeat); again {
 			repeats[f.Point]++

@@ -80,29 +80,22 @@ func (r *FaultFreeRun) userActions() (all []*userAction) {
 	return all
 }
 
-// keepsOrder reports whether a delay of a pair's first action is one, and passes at most the second, on another object. Any other
-// order would be another scenario, such as one that deletes an object before its creation, and the checks may not hold there.
+// keepsOrder reports whether a delay of a pair's first action is one, and passes no other action. Another order
+// would be another scenario, such as one that deletes an object before its creation, and the checks may not hold there.
 func keepsOrder(pair actionPair, delay time.Duration, actions []*userAction) bool {
 	moved := pair.first
 	return delay > 0 && !slices.ContainsFunc(actions, func(next *userAction) bool {
-		isPassed := next.index > moved.index && next.At <= moved.At+delay
-		mayBePassed := next == pair.second && objectOf(next.Step) != objectOf(moved.Step)
-		return isPassed && !mayBePassed
+		return next.index > moved.index && next.At <= moved.At+delay
 	})
 }
 
 // overtaken returns the trial for a pair in which one action edits the object, and only the reconciles of the other write it.
-// The edit comes just before the other action, and its event is late. Its reconcile then reads the object without those writes.
+// The first action comes just before the second, and the edit's event is late. Its reconcile then reads the object without those writes.
 func (r *FaultFreeRun) overtaken(pair actionPair) []trial {
-	delay := pair.second.At - pair.first.At
-	switch editsFirst := pair.first.changes(pair.object); {
-	case editsFirst == pair.second.changes(pair.object):
+	if pair.first.changes(pair.object) == pair.second.changes(pair.object) {
 		return nil
-	case editsFirst:
-		delay -= tick
-	default:
-		delay += tick
 	}
+	delay := pair.second.At - pair.first.At - tick
 	steps := r.Trace.Steps[pair.first.index:]
 	i := slices.IndexFunc(steps, func(s engine.Step) bool { // after the move, this point is that of the edit's event
 		return s.Point.Verb == engine.VerbDeliver && objectOf(&s) == pair.object && s.Raised >= pair.first.At && r.MayFault(&s)

@@ -86,7 +86,7 @@ func deletedThenEdited() *script {
 
 func TestAnActionMovesNextToTheWriteThatItRacesWith(t *testing.T) {
 	expectSchedules(t, best(deletedThenEdited().reference().movedActions()),
-		"user: delete Subnet a #1 1.001s; ctl: deliver Vpc a MODIFIED #1 1s",
+		"user: delete Subnet a #1 999ms; ctl: deliver Vpc a MODIFIED #1 1s",
 		"user: delete Subnet a #1 994ms; ctl: patch Vpc a #1 fails",
 		"user: delete Subnet a #1 994ms")
 }

@@ -49,7 +49,7 @@ func (r *FaultFreeRun) overtaker(event *engine.Step, woken []string, writes []*e
 	isRelevant := func(ref engine.Ref) bool { return ref == objectOf(event) || r.IsChecked(ref) }
 	for _, w := range writes {
 		gap := w.At - event.At
-		if gap+2*reconcileTime > fault.LongestStall {
+		if gap+2*reconcileTime > fault.LongestLag {
 			break
 		}
 		isWokenByIt := gap < reconcileTime && slices.Contains(woken, w.Worker)

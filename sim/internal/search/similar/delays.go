@@ -15,12 +15,10 @@ const (
 	shortestDelay, usualLimit = time.Second, time.Minute
 	// requestLimit is just below the minute after which kube-apiserver times a request out.
 	requestLimit = 59 * time.Second
-	// cacheLimit is just below the five minutes after which the controllers of Kubernetes stop waiting for their cache.
-	cacheLimit = 290 * time.Second
 )
 
 // stepDelays returns the usual delays at a decision point, the shortest first. Those of a watch event go beyond
-// fault.LongestStall, because they have to outlast a sleep in the code.
+// fault.LongestLag, because they have to outlast a sleep in the code.
 func stepDelays(at engine.Point) []time.Duration {
 	if fault.IsInFlight(at) {
 		return slices.Sorted(slices.Values(fault.Delays(at)))
@@ -51,17 +49,17 @@ func longerDelays(saved time.Duration, at engine.Point, r *run.Result) (all []ti
 }
 
 // longestDelay returns the delay of a step that outlasts every sleep which has ended in the passing run r. A correct controller
-// may stop waiting after cacheLimit, so the delay exceeds that limit only if the saved delay or a write of r does.
+// may stop waiting after fault.CacheTimeout, so the delay exceeds that limit only if the saved delay or a write of r does.
 func longestDelay(saved time.Duration, step *engine.Step, r *run.Result) time.Duration {
 	beyond := func(at time.Duration) time.Duration { return (at - step.Raised).Truncate(time.Second) + time.Second }
 	wholeRun := beyond(r.Trace.End)
 	switch {
 	case fault.IsInFlight(step.Point):
 		return min(wholeRun, requestLimit)
-	case saved >= cacheLimit:
+	case saved >= fault.CacheTimeout:
 		return wholeRun
 	}
-	return max(min(wholeRun, cacheLimit), beyond(lastWrite(r)))
+	return max(min(wholeRun, fault.CacheTimeout), beyond(lastWrite(r)))
 }
 
 // lastWrite returns when a controller has last changed an object.
