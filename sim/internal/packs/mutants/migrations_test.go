@@ -108,6 +108,6 @@ func ports() []Mutant {
 	}
 }
 
-// boundLate shows the mutants that miss the event of a pod. In the usual scenarios, they show only if the pod is minutes
-// late, and a search stalls no watch for so long.
+// boundLate shows the mutants that miss the event of a pod. In the usual scenarios, they only retry late after a stall
+// of minutes, which a search forgives.
 const boundLate = "scenarios/ovn/bind-after-forty-minutes.yaml"
