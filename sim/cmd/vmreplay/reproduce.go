@@ -96,7 +96,7 @@ func reproduceCommand(a *cli.App) *cobra.Command {
 	cli.ConsentFlag(f, "let the operator start programs, such as git or helm, although values of the report may reach them; where the system cannot isolate programs, they run on the host")
 	f.Uint64Var(&o.Search.Seed, "seed", 1, cli.SeedUsage)
 	f.Bool("operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
-	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`")
+	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`; if the log lacks the name, the test's name")
 	cli.SaveFlag(c, o.Search)
 	f.Lookup("save").Usage += "; for a test's log, in the package's testdata, where vmreplay test replays it"
 	f.StringVar(&o.date, "date", "today", "for a test's log: the time at which the suite's clock starts, as for vmreplay test")

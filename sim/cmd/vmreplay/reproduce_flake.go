@@ -70,6 +70,7 @@ func chooseFlake(a *cli.App, c *cobra.Command, o *reproduceOptions, in *bugrepor
 	}
 	if checkout, err := testlog.OpenModules(o.Dir); err == nil { // a report about a model needs no checkout
 		log.Complete(checkout)
+		log.SupplyName(o.flake.Name, checkout)
 	}
 	if !log.HasTests && len(log.Failures) == 0 {
 		announceBugReport(a, "it names no failed test of this checkout")

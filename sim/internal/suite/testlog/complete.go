@@ -24,7 +24,7 @@ func (l *TestLog) Complete(checkout *Modules) {
 		l.Failures = []*LoggedFailure{l.fragments.specOfV1}
 	}
 	if len(l.Failures) == 0 {
-		l.Failures = slices.DeleteFunc(l.fragments.unconfirmed, func(f *LoggedFailure) bool { return !checkout.showsFailedTest(f) })
+		l.Failures = slices.DeleteFunc(slices.Clone(l.fragments.unconfirmed), func(f *LoggedFailure) bool { return !checkout.showsFailedTest(f) })
 	}
 	for _, f := range l.Failures {
 		switch {

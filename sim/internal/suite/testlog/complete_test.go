@@ -189,7 +189,7 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 		// Only a line.
 		{unclosed, paid + "4 Timed out"},
 		{block("    a_test.go:14: late"), "shop: TestRun | 14 late"},
-		{"a_test.go:17: late", "add the test's name"},
+		{"a_test.go:17: late", "name the test with --test"},
 		{crash + creator, "full twice | panic: no"},
 		{"=== RUN   TestShop\n" + crash + creator, "full twice | panic: no"},
 

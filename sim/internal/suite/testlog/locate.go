@@ -67,12 +67,12 @@ func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, erro
 	}
 	t := LocatedTest{LoggedFailure: *failure, Checkout: c}
 	if t.Name == "" && t.Kind == GoTest {
-		return nil, fmt.Errorf(`%s: expected the name of a test, or a line within exactly one, found neither: add the test's name or its line "--- FAIL" to the report`, t.Origin)
+		return nil, fmt.Errorf(`%s: expected the name of a test, or a line within exactly one, found neither: name the test with --test, or add its line "--- FAIL" to the report`, t.Origin)
 	}
 	if t.Name == "" {
 		t.around = c.specAround(failure)
 		if t.around == nil {
-			return nil, fmt.Errorf("%s: expected the name of a spec, or a line within one, found neither: %w", t.Origin, ErrNoSpec)
+			return nil, fmt.Errorf("%s: expected the name of a spec, or a line within one, found neither: name the spec with --test, %w", t.Origin, ErrNoSpec)
 		}
 		t.Name = t.around.name()
 	}
@@ -96,6 +96,9 @@ func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, erro
 	if found == nil { // the test may have moved
 		found = t.in(all, false)
 	}
+	if found == nil {
+		found = t.amongSharedSpecs(all)
+	}
 	if found != nil {
 		return found, nil
 	}
@@ -104,9 +107,9 @@ func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, erro
 		names = append(names, d.name())
 	}
 	if isCertain {
-		return nil, gone(failure, Pattern(named[0]), names)
+		return nil, gone(&t.LoggedFailure, Pattern(named[0]), names)
 	}
-	return nil, gone(failure, c.Root, names)
+	return nil, gone(&t.LoggedFailure, c.Root, names)
 }
 
 // in returns the test in those folders that declare it.

@@ -17,6 +17,8 @@ const (
 	RunnerOutput FailureBasis = iota
 	// NameAndMessage means that the report's author has named the test, and has pasted a message.
 	NameAndMessage
+	// GivenName means that the user has named the test, which the report does not.
+	GivenName
 	// LineOnly means that a message or a stack has a line of the test.
 	LineOnly
 	// NameOnly means that the report names the test, and has no line of it.
@@ -34,6 +36,8 @@ func (f *LoggedFailure) Reading() string {
 	switch {
 	case f.DataRaces != nil:
 		return "a report of the race detector in " + f.Origin.File
+	case f.Basis == GivenName:
+		return fmt.Sprintf("a failure at %s, and the name of its test in --test", f.Origin)
 	case f.Loose.hasCertainMessage():
 		return fmt.Sprintf("a test's name at %s, and a pasted message at %s", f.Origin, f.Loose.Messages[0].At)
 	case f.Loose.HasMessage():
