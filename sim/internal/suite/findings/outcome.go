@@ -163,6 +163,7 @@ func judgeReports(reports []*finding.Report, j *Judging) *verdict.Record {
 	}
 	if !j.AcceptsAll {
 		explore.RecordFindings(record, reports, j.FailOn)
+		recordUndecided(record, reports, j)
 	}
 	return record
 }
@@ -183,6 +184,10 @@ func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 			run.Scenario, run.Path, run.Controller, run.Variant, run.Schedule = whole.Scenario, whole.Path, whole.Controller, whole.Variant, f.Narrative
 			run.IsOfSearchedSuite = true
 			gate.Describe(&run.Result, r, f)
+			if out.Judging.isUndecided(f) {
+				run.Expected = report.Pass
+				run.Unexpected = "no verdict: " + explainUndecided(f.ID)
+			}
 			view := r.View(f)
 			run.Detail = strings.Join(slices.Concat([]string{view.Check}, f.Account.Effect, f.Account.Conduct), "\n")
 			run.Replay = view.Elsewhere

@@ -79,11 +79,14 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 	bug := []*races.Race{newRace("aaaaaaaa", races.ControllerBug)}
 	testRace := []*races.Race{newRace("bbbbbbbb", races.TestRace)}
 	probed := []*races.Race{newProbeFinding("cccccccc")}
+	undecided := []*races.Race{newRace("eeeeeeee", races.Undecided)}
 	unfinished := []*races.Race{newRace("dddddddd", races.Undecided)}
 	unfinished[0].IsUnfinished = true
 	failed := []races.Failed{{Test: wire.Test{Name: "rings"}}}
 	afterError := []races.Failed{{NeedsError: true}}
 	onlyBugs := Judging{FailOn: finding.ControllerBugLevel}
+	knowsUndecided := Judging{FailOn: finding.ControllerBugLevel, Baseline: []finding.Known{{ID: "eeeeeeee"}}}
+	updatesBugs := Judging{FailOn: finding.ControllerBugLevel, AcceptsAll: true}
 	knowsBug := Judging{Baseline: []finding.Known{{ID: "aaaaaaaa"}}}
 	for name, c := range map[string]struct {
 		judging Judging
@@ -100,6 +103,10 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 		"a baseline accepts only its own ID":      {knowsBug, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
 		"--fail-on lets a test's race pass":       {onlyBugs, races.SuiteReport{Rounds: 2, Races: testRace}, 0},
 		"--fail-on fails a bug":                   {onlyBugs, races.SuiteReport{Rounds: 2, Races: bug}, 1},
+		"--fail-on and an undecided race":         {onlyBugs, races.SuiteReport{Rounds: 2, Races: undecided}, 3},
+		"a bug outweighs an undecided race":       {onlyBugs, races.SuiteReport{Rounds: 2, Races: []*races.Race{bug[0], undecided[0]}}, 1},
+		"--fail-on and a known undecided race":    {knowsUndecided, races.SuiteReport{Rounds: 2, Races: undecided}, 0},
+		"an update accepts an undecided race":     {updatesBugs, races.SuiteReport{Rounds: 2, Races: undecided}, 0},
 		"--update-baseline accepts a finding":     {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Races: bug}, 0},
 		"--update-baseline accepts nothing else":  {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Broken: failed}, 1},
 		"an unsettled failure":                    {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: failed}, 3},

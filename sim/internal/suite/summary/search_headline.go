@@ -49,7 +49,11 @@ func (out *SearchText) somethingFound() (clauses []string) {
 	if unsettled := out.unsettled(); unsettled != "" { // such a failure may be one more bug
 		clauses = append(clauses, unsettled)
 	}
-	if fresh > 0 && !explore.Fails(out.Reports, out.Judging.FailOn) {
+	switch undecided := out.Judging.UndecidedIDs(out.Reports); {
+	case fresh == 0 || explore.Fails(out.Reports, out.Judging.FailOn):
+	case undecided != nil:
+		clauses = append(clauses, "--fail-on controller cannot judge "+render.Plural(len(undecided), "undecided race"))
+	default:
 		clauses = append(clauses, "--fail-on controller lets other races pass")
 	}
 	return clauses

@@ -11,6 +11,9 @@ import (
 
 // next returns the most useful step. A search always has one, and a replay has one while its finding fails.
 func (out *SearchText) next() []string {
+	if undecided := out.Judging.UndecidedIDs(out.Reports); undecided != nil && !out.Verdict.Result().HasRun() {
+		return []string{"judge the undecided race with vmreplay show " + undecided[0] + ", and then fix it or accept it"}
+	}
 	if i := slices.IndexFunc(out.Summary.Findings, func(f render.Description) bool { return f.Fails() }); i >= 0 && !out.Judging.AcceptsAll {
 		return out.nextForFinding(&out.Summary.Findings[i])
 	}

@@ -59,7 +59,7 @@ func addSuiteFlags(a *cli.App, c *cobra.Command, s *suiteFlags) {
 	f.StringVar(&s.replay, "replay", "", "replay the finding with this `ID` or file, with the suite's own output")
 	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them; that of a probe needs --replay")
 	f.BoolVar(&a.Verbose, "verbose", false, "print whole messages, call stacks and known findings, and all of the suite's output in a replay")
-	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller, or its synonym code (default: any)", func(class string) error {
+	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller, or its synonym code; an undecided race then leaves no verdict (default: any)", func(class string) error {
 		switch {
 		case NamesBugs(class):
 			s.session.FailOn = finding.ControllerBugLevel
