@@ -49,8 +49,20 @@ func ReplayAfterTests(ctx context.Context, j *Judging, s *session.TestSession, l
 }
 
 // replay finds out what has become of a finding. s has the finding's settings.
-func (j *Judging) replay(ctx context.Context, s *suite.BuiltSuite, f *racefile.RaceFile) (replay.Replayed, error) {
-	return replay.Run(ctx, s, &f.Race, j.Runner, j.Jobs)
+func (l *SuiteCollector) replay(ctx context.Context, s *suite.BuiltSuite, f *racefile.RaceFile) (replay.Replayed, error) {
+	r, err := replay.Run(ctx, s, &f.Race, l.Judging.Runner, l.Judging.Jobs)
+	return r.CountingAnyFailure(func(other *races.Race) bool { return l.Accepts(other) || isAcceptedByFile(other, f) }), err
+}
+
+// isAcceptedByFile reports whether a saved finding beside the replayed one accepts a race. The schedule of that race has not been
+// shrunk, so its ID may differ, and the failing line suffices.
+func isAcceptedByFile(race *races.Race, replayed *racefile.RaceFile) bool {
+	saved, _ := racefile.Saved(replayed.Dir) // a damaged file accepts nothing
+	return slices.ContainsFunc(saved, func(f *racefile.RaceFile) bool {
+		failsAtSameLine := f.Race.Test.Name == race.Test.Name && f.Race.Failure.Place.String() == race.Failure.Place.String()
+		isSameRace := failsAtSameLine || race.HasID(f.Race.ID, f.Race.Test.Name)
+		return f.Accepted != "" && f.Race.ID != replayed.Race.ID && isSameRace
+	})
 }
 
 // AddReplayed enters what has become of a saved finding.

@@ -43,7 +43,7 @@ func ReplayNamed(ctx context.Context, j *Judging, s *suite.BuiltSuite, saved *ra
 	}
 	s.Seed = f.Race.Schedule.Seed
 	l.kept = []*racefile.RaceFile{f}
-	r, err := j.replay(ctx, s, f)
+	r, err := l.replay(ctx, s, f)
 	if err != nil {
 		return nil, err
 	}

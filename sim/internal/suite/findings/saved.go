@@ -72,7 +72,7 @@ func (l *SuiteCollector) replayIfSelected(ctx context.Context, f *racefile.RaceF
 	if err != nil || isLeftOut {
 		return nil, err
 	}
-	r, err := l.Judging.replay(ctx, s, f)
+	r, err := l.replay(ctx, s, f)
 	if err == nil && len(r.Renamed) > 0 {
 		isLeftOut, err = l.leavesOut(ctx, s, r.Race.Schedule)
 	}

@@ -25,6 +25,8 @@ type Replayed struct {
 	similar.Attempts
 	// Other, if set, is a failure of the saved schedule or of a similar one that has another cause.
 	Other *wire.FailedAssertion
+	// unexcused holds the races of those failures with another cause that a search would report, with their schedules.
+	unexcused []*races.Race
 	// Race is the saved race with the present names of its tests. Renamed lists those that have changed.
 	Race    *races.Race
 	Renamed []RenamedTest
@@ -150,7 +152,9 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 			return r.lacking(capability.MissingSet{capability.Resync})
 		}
 		r.Other = failure
+		r.noteUnexcused(a)
 	}
+	r.noteOtherTests(t, s.runner, saved, result)
 	r.Unapplied = saved.Unapplied(result)
 	if r.Race.IsTimeout {
 		return judgeTimeout(t, s, r)
@@ -183,7 +187,7 @@ func judgeSavedFailure(a *analysis.FailureAnalysis, race *races.Race, failure *w
 	if race.Failure.DataRace != nil { // the data race is gone, and the failure is another one
 		return similar.Fails, false
 	}
-	if !saved.HasErrors() {
+	if !saved.HasErrors() || race.IsOutsideTests {
 		return similar.Fails, true
 	}
 	v := classify.Decide(a, classify.Suspected)

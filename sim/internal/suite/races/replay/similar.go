@@ -76,6 +76,7 @@ func (s *suiteSchedules) Judge(schedule races.Schedule, result *suite.SuiteResul
 	if !result.HasVerdict() || hangsOutsideTests {
 		return similar.Stuck
 	}
+	s.replayed.noteOtherTests(s.task, s.runner, schedule, result)
 	test := result.Test(schedule.Last().Name)
 	if test == nil || test.State == wire.Skipped { // an earlier test has failed
 		return similar.Irrelevant
@@ -100,11 +101,18 @@ func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.Sui
 	if failure.DataRace != nil {
 		return similar.ShowsBug
 	}
+	a := analysis.OfSchedule(s.task, s.runner, schedule, result)
+	if s.replayed.Race.IsOutsideTests {
+		if classify.ExceedsSuiteLimit(a) {
+			return similar.LacksBug
+		}
+		return similar.ShowsBug
+	}
 	if s.replayed.Race.Failure.DataRace != nil {
 		s.replayed.Other = failure
+		s.replayed.noteUnexcused(a)
 		return similar.LacksBug
 	}
-	a := analysis.OfSchedule(s.task, s.runner, schedule, result)
 	v := classify.Decide(a, classify.Suspected).ControlVerdict
 	isSaved := s.replayed.recognizes(a, v)
 	switch {
@@ -116,6 +124,7 @@ func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.Sui
 		s.replayed.Lacks = capability.MissingSet{capability.Resync}
 	case v.Excuse == "":
 		s.replayed.Other = failure
+		s.replayed.noteUnexcused(a)
 	}
 	return similar.LacksBug
 }

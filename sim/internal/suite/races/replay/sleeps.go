@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -37,7 +38,8 @@ type heldSchedule struct {
 // judgeSleeps completes a replay whose similar schedules have passed. result is the run of the saved schedule.
 func (s *replayer) judgeSleeps(t *loop.T, r Replayed, result *suite.SuiteResult) Replayed {
 	saved := r.Race.Schedule
-	held := &heldSchedules{left: outlastingSleeps(saved, result.Test(saved.Last().Name))}
+	test := result.Test(saved.Last().Name)
+	held := &heldSchedules{left: outlastingSleeps(saved, test), shortestLimit: test.Waits.ShortestLimit}
 	held.similar = suiteSchedules{task: t, runner: s.runner, replayed: &r}
 	other := r.Other
 	attempts := similar.Try(nil, held)
@@ -140,6 +142,8 @@ func wakeUpByTimer(timer wire.TimerUse) wakeUp {
 type heldSchedules struct {
 	similar suiteSchedules
 	left    []heldSchedule
+	// shortestLimit is that of the polls of the test in a run that passes.
+	shortestLimit time.Duration
 }
 
 // Next returns one schedule at a time, because the first wake-up is the likeliest.
@@ -165,5 +169,14 @@ func (h *heldSchedules) Judge(s heldSchedule, result *suite.SuiteResult) similar
 			return similar.Irrelevant
 		}
 	}
-	return h.similar.Judge(s.Schedule, result)
+	replayed := h.similar.replayed
+	known := len(replayed.unexcused)
+	sighting := h.similar.Judge(s.Schedule, result)
+	// A search keeps its delays below the limits of a test's polls, so it would never report a poll that this delay outlasts.
+	outlastsPoll := func(other *races.Race) bool {
+		return runquery.ExhaustedWait(result.Test(other.Test.Name), h.shortestLimit) > 0 && !replayed.Race.MayHaveClass(other.Class)
+	}
+	added := slices.DeleteFunc(replayed.unexcused[known:], outlastsPoll)
+	replayed.unexcused = replayed.unexcused[:known+len(added)]
+	return sighting
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 )
 
 // judgeTimeout completes the replay of a timeout whose saved schedule passes. The saved delay only just suffices, so any
@@ -28,6 +29,9 @@ func judgeTimeout(t *loop.T, s *replayer, r Replayed) Replayed {
 		return r.failing(similar.FailsNearby, longer, failure)
 	}
 	r.Other = failure
+	if failure != nil {
+		r.noteUnexcused(analysis.OfSchedule(t, s.runner, longer, result))
+	}
 	r.LongestDelay = longer.LongestDelay()
 	r.Outcome = similar.Passes
 	return r
