@@ -44,6 +44,7 @@ var Patches = []*patch.Patch{
 	ginkgoSharing,
 	ginkgoFailures,
 	ginkgoOutput,
+	ginkgoTimeout,
 	gomegaWaits,
 	gomegaPolls,
 	gomegaLeaks,

@@ -20,6 +20,7 @@ const (
 	SharedSetUp  Capability = "shared-set-up"
 	SpecFailures Capability = "spec-failures"
 	SpecOutput   Capability = "spec-output"
+	SuiteTimeout Capability = "suite-timeout"
 	WaitLimits   Capability = "wait-limits"
 	Resync       Capability = "resync"
 	LeakChecks   Capability = "leak-checks"
@@ -40,6 +41,7 @@ var losses = map[Capability]string{
 	SharedSetUp:  "the processes of ginkgo -p cannot share what SynchronizedBeforeSuite sets up",
 	SpecFailures: "a search sees a spec's failure only after the node, and a finding lacks its stack",
 	SpecOutput:   "the reports of ginkgo -p lack the output of loggers",
+	SuiteTimeout: "the faults of a search may use up the timeout of a Ginkgo suite",
 	WaitLimits:   "a search does not know the time limits of Gomega's assertions, and tries only short delays",
 	Resync:       "a control run cannot enqueue a controller's keys again",
 	LeakChecks:   "a check for leaked goroutines reports those of the simulation",
@@ -54,5 +56,5 @@ func (c Capability) Loss() string { return losses[c] }
 // UsedWithoutCluster returns the capabilities that matter to a test binary without envtest. The others serve the API server,
 // or the faults of its requests.
 func UsedWithoutCluster() []Capability {
-	return []Capability{FileWatchers, Profilers, Specs, SpecNodes, SpecOrder, SpecPlan, SharedSetUp, SpecFailures, SpecOutput, LeakChecks}
+	return []Capability{FileWatchers, Profilers, Specs, SpecNodes, SpecOrder, SpecPlan, SharedSetUp, SpecFailures, SpecOutput, SuiteTimeout, LeakChecks}
 }

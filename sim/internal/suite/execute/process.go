@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -109,16 +108,6 @@ func setSearchDefaults(defaults map[string]string, s *wire.SearchSettings) {
 	}
 	if len(s.Repeats) > 0 && !s.RepeatsSpecs {
 		defaults["test.count"] = strconv.Itoa(1 + len(s.Repeats))
-	}
-	const ginkgoTimeout = time.Hour // Ginkgo's default, which it measures on the clock that a boundary sets ahead
-	var ahead time.Duration
-	for _, plan := range s.Stalls {
-		for _, f := range plan.Clock {
-			ahead += f.Event.Period()
-		}
-	}
-	if ahead > 0 {
-		defaults["ginkgo.timeout"] = (ginkgoTimeout + ahead).String()
 	}
 }
 

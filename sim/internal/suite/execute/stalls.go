@@ -3,6 +3,7 @@ package execute
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -22,10 +23,26 @@ func searchSettings(p *suite.FaultPlan) *wire.SearchSettings {
 		}
 	}
 	s.LateStart = lateStartOf(p)
+	s.LeastSuiteTimeout = leastSuiteTimeout(s.Stalls)
 	for _, later := range p.Later {
 		s.Repeats = append(s.Repeats, stallPlansOf(later))
 	}
 	return &s
+}
+
+// usualSuiteTimeout is Ginkgo's default. A shorter timeout does not apply to a search, because the delays of all specs add up.
+const usualSuiteTimeout = time.Hour
+
+// leastSuiteTimeout returns a timeout that the faults of a run do not use up. Ginkgo measures that timeout on the clock, which each
+// boundary sets ahead by up to its period.
+func leastSuiteTimeout(plans map[string]wire.StallPlan) time.Duration {
+	timeout := usualSuiteTimeout
+	for _, plan := range plans {
+		for _, f := range plan.Clock {
+			timeout += f.Event.Period()
+		}
+	}
+	return timeout
 }
 
 // lateStartOf returns nil for a plan without a late start. A run has at most one.

@@ -29,7 +29,7 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 		ID: r.ID, Cause: cause.Cause{Check: r.Class.Text()},
 		Account: render.Account{Title: TitleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
 	}
-	if r.Advice != "" || r.Schedule.Probe != nil { // no test fails
+	if r.Advice != "" || r.Schedule.Probe != nil || r.IsOutsideTests { // no test fails
 		stated.Account.Effect = []string{Gist(message, maxMessage)}
 	}
 	if c := r.Cause; c.File != "" {
@@ -169,6 +169,9 @@ func shortName(name string) string {
 // TitleOf returns the title of a finding.
 func TitleOf(r *races.Race) string {
 	name := `"` + shortName(r.Test.Name) + `"`
+	if r.IsOutsideTests {
+		return "the suite fails outside its tests"
+	}
 	if r.Advice != "" {
 		return r.Advice + " in " + name
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -59,7 +60,11 @@ func (l *SuiteCollector) NoteGap(reason string) {
 
 // noteGaps says which runs of a search had no verdict, and which tests it has left out.
 func (l *SuiteCollector) noteGaps(found *races.SuiteReport) {
+	for _, f := range found.OutsideTests {
+		l.noteOutsideTests(f)
+	}
 	switch {
+	case slices.ContainsFunc(found.OutsideTests, func(f races.Failed) bool { return f.Reason == found.NoVerdict }):
 	case found.NoVerdict != "":
 		l.note(NoteNoVerdict, verdict.Unfinished, "%s", found.NoVerdict)
 	case found.Rounds == 0 && HasTrials(found):
@@ -85,6 +90,19 @@ func (l *SuiteCollector) noteGaps(found *races.SuiteReport) {
 	if found.Unfocused > 0 {
 		l.note(NoteNotRun, verdict.Passed, "%s beside the focused specs of %s (-run . adds them)", render.Plural(found.Unfocused, "Go test"), l.report.Path)
 	}
+}
+
+// maxOutput is how many characters of a suite's output the note on a failure outside its tests has without --verbose.
+const maxOutput = 600
+
+// noteOutsideTests enters an entry of races.SuiteReport.OutsideTests, with its output and the command that replays it.
+func (l *SuiteCollector) noteOutsideTests(f races.Failed) {
+	output := racefile.Portable(f.Failure.Message, l.Built.Module.Dir)
+	if !l.Judging.Layout.Verbose {
+		output = Gist(racefile.Brief(output), maxOutput)
+	}
+	l.note(NoteNoVerdict, verdict.Unfinished, "%s: %s", f.Reason, output)
+	l.offerReplay(f.Race, "repeats it with the whole output, and names its faults")
 }
 
 // AddSearch enters the result of the suite's search. commandFor returns the command of a search with some limits.

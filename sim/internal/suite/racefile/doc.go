@@ -11,6 +11,7 @@
 //     module's lines in stack, and the lines that started its goroutine in created.
 //   - waits: who waits for whom in a deadlock.
 //   - timeout: whether the failure needs an operation that is slower than the test's limit.
+//   - outsideTests: whether the failure is that of the set-up, the clean-up or the process, while all tests pass.
 //   - advice: "hot loop", "no back-off", "recovered panic" or "crash".
 //   - otherSpecs: a digest of the name of each other spec.
 //   - unfinished and searchSeed: what --replay needs to finish an analysis.

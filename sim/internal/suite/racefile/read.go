@@ -162,6 +162,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.texts("evidence", &race.Evidence),
 		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
 		r.in.Bool("timeout", "the failure needs an operation that is slower than the test's limit", &race.IsTimeout),
+		r.in.Bool("outsideTests", "the suite fails although all its tests pass", &race.IsOutsideTests),
 		r.seed("searchSeed", &race.SearchSeed),
 		r.in.OneOf("advice", "the controller's conduct, if no test objects to it", &race.Advice, append([]string{releasedCrashAdvice}, races.AdviceKinds...)...),
 		r.in.AnyText("otherSpecs", "digests of the names of the suite's other specs", (*string)(&race.OtherSpecs)),

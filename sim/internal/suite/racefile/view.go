@@ -66,6 +66,9 @@ func NewView(s *suite.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	if race.Advice != "" {
 		v.markConduct("advice: " + race.Advice)
 	}
+	if race.IsOutsideTests {
+		v.markConduct("the suite fails outside its tests")
+	}
 	if race.Schedule.Probe != nil && r.Probe.Violating != nil {
 		v.markConduct("probe: " + string(race.Verdict.Rule))
 	}
@@ -79,7 +82,7 @@ func NewView(s *suite.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	return v, nil
 }
 
-// markConduct corrects the end of the test, whose failure only stands in for the controller's conduct.
+// markConduct corrects the end of the test, whose failure only stands in for something else, such as the controller's conduct.
 func (v *View) markConduct(outcome string) {
 	for _, r := range v.unfolded {
 		if r.Test == v.Test && r.isFailure() {

@@ -74,6 +74,7 @@ type observed struct {
 	Evidence   []text           `yaml:"evidence,omitempty"`
 	Unfinished bool             `yaml:"unfinished,omitempty"`
 	Timeout    bool             `yaml:"timeout,omitempty"`
+	Outside    bool             `yaml:"outsideTests,omitempty"`
 	SearchSeed uint64           `yaml:"searchSeed,omitempty"`
 	Advice     string           `yaml:"advice,omitempty"`
 	OtherSpecs races.SpecSet    `yaml:"otherSpecs,omitempty"`
@@ -143,6 +144,7 @@ func observe(r *races.Race, moduleDir string) observed {
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
 		SearchSeed: r.SearchSeed,
 		Timeout:    r.IsTimeout,
+		Outside:    r.IsOutsideTests,
 		Advice:     r.Advice,
 		Rule:       r.Verdict.Rule,
 		Object:     text(r.Verdict.Kind),

@@ -122,6 +122,9 @@ type Race struct {
 	IsUnfinished bool
 	// IsTimeout reports that the only fault is an operation that is slower than the test's limit.
 	IsTimeout bool
+	// IsOutsideTests reports that all tests pass, and that Failure is that of the set-up, the clean-up or the process. Test is the
+	// last test that runs.
+	IsOutsideTests bool
 	// SearchSeed is the seed with which the test of an unfinished race passes, or 0.
 	SearchSeed uint64
 	// Advice, if set, is one of AdviceKinds. Failure is then a controller's conduct, to which Test does not object.

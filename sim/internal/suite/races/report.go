@@ -62,6 +62,9 @@ type SuiteReport struct {
 	// Unsettled holds failures at lines that no race explains, and whose analysis the end of the search has prevented.
 	// Unrepeatable holds those that the same schedule did not give again.
 	Unsettled, Unrepeatable []Failed
+	// OutsideTests holds the failures of runs in which every test has passed, one for each line. Each has a race, and its reason is a
+	// whole sentence. NoVerdict is set too.
+	OutsideTests []Failed
 	// Excused holds failures that are no findings. Each has a reason.
 	Excused []Failed
 	// Failures holds all failures of the rounds, if the search was asked to keep them.

@@ -30,10 +30,12 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 	warming := new(warmUp)
 	if !s.AsPlain {
 		warming.install()
+		extendSuiteTimeout(s.LeastSuiteTimeout)
 	}
 	filter := sync.OnceFunc(func() { filterSpecs(tests, skipped) }) // the binary has parsed its flags before its first test
 	skipHook = func(name string) bool {
 		warming.await()
+		pauseBefore(name, s)
 		if !hasOrderHook {
 			filter()
 		}
@@ -50,6 +52,7 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 		for i, group := range groups {
 			for _, spec := range group {
 				name := text(spec)
+				pauseBefore(name, s)
 				texts[i], rank[spec] = append(texts[i], name), slices.Index(tests, name)
 			}
 		}

@@ -46,6 +46,7 @@ type rule struct {
 func rules() []rule {
 	return []rule{
 		{"deadlock", Suspected, plain(judgeDeadlock)},
+		{"time limit of the suite", Suspected, plain(judgeSuiteLimit)},
 
 		// One thing decides the failure.
 		{"stale read of the test", Pinpointed, ofOpenCause(judgeStaleRead)},

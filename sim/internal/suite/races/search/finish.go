@@ -42,6 +42,8 @@ func Finish(ctx context.Context, built *suite.BuiltSuite, race *races.Race, o Op
 		}
 		s.runner.BoundBy(r)
 		switch {
+		case race.IsOutsideTests:
+			finishOutsideTests(t, s, race)
 		case race.Advice != "":
 			s.runner = s.runner.Through(func(run suite.CaseRunner) suite.CaseRunner { return symptom.RunnerFor(built, race, run) })
 			finishAdvice(t, s, race, r)

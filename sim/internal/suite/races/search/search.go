@@ -346,12 +346,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 			lastFailure = test.Failure.Place
 		}
 	}
-	for _, setUp := range failedSetUps {
-		noteFailedSetUp(s, of, setUp, followsFailure)
-	}
-	if !hasSuspect {
-		noteFailureOutsideTests(s, of, r)
-	}
+	examineOutsideTests(t, s, of, r, failedSetUps)
 	endsAtSpareTrial := hasSuspect && !of.IsRest // the rest has no such trial
 	mayGetFurther := of.TrialCount() < dealt || endsAtSpareTrial
 	if len(of.Covers) > 0 && mayGetFurther {

@@ -5,10 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // This file lists the failures that no race explains at the end of a search.
@@ -75,39 +72,5 @@ func listOnce(r *races.SuiteReport) {
 func denyVerdict(s *suiteSearch, format string, args ...any) {
 	if s.NoVerdict == "" && s.options.Goal == nil {
 		s.NoVerdict = fmt.Sprintf(format, args...)
-	}
-}
-
-// noteFailedSetUp accounts for a set-up or clean-up that passes without faults, and has failed in a round. No analysis can
-// decide such a failure, so it is excused only if the round has given it another cause.
-func noteFailedSetUp(s *suiteSearch, of planning.SearchRound, setUp *suite.TestRun, followsFailure bool) {
-	var excuse string
-	switch {
-	case followsFailure:
-		excuse = "it has followed the failure of a test"
-	case of.Plan.Tests != nil:
-		excuse = "its schedule has run only some of the tests"
-	case s.options.Goal != nil:
-		excuse = "the set-up and the clean-up of a suite are not searched"
-	default:
-		denyVerdict(s, "in schedule %d, %q fails at %s, and no analysis is possible in the set-up or clean-up of a suite: check what that line demands of late and failed requests, or move it into a test",
-			of.Number, setUp.Name, races.SiteOf(setUp.Test, setUp.Failure))
-		return
-	}
-	s.Excused = races.WithFailed(s.Excused, races.FailedOf(setUp, excuse))
-}
-
-// noteFailureOutsideTests accounts for a round that has failed or crashed, although none of the searched tests has failed.
-// A failed assertion of the set-up or the clean-up has its own entry, and so has a data race.
-func noteFailureOutsideTests(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) {
-	if !r.HasVerdict() || r.ExitCode == 0 || len(s.Broken) > 0 {
-		return
-	}
-	hasFailure := func(test *suite.TestRun) bool { return test.Failure != nil }
-	isListed := len(r.DataRaces) > 0 || slices.ContainsFunc(r.Tests, hasFailure)
-	if line, isOfController := runquery.FatalLine(r, s.Suite.Module); isOfController {
-		denyVerdict(s, "in schedule %d, the code at %s ends the process outside the searched tests, where no analysis is possible: check how that line handles late and failed requests", of.Number, line)
-	} else if !isListed {
-		denyVerdict(s, "schedule %d fails outside the tests with exit code %d, where no analysis is possible: check what TestMain demands after m.Run, such as that no goroutine is left", of.Number, r.ExitCode)
 	}
 }

@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -57,7 +58,7 @@ func TestAFailureGetsABoundedTimeForItsAnalysis(t *testing.T) {
 
 func TestAFailureOutsideTheTestsLeavesNoVerdict(t *testing.T) {
 	for want, end := range map[string]suite.SuiteResult{
-		"fails outside the tests with exit code 1":  {ExitCode: 1},
+		"fails outside the tests":                   {ExitCode: 1},
 		"the code at manager.go:7 ends the process": {ExitCode: 1, Ending: suite.Exited, Places: []string{"manager.go:7"}},
 	} {
 		m := newModel(t, modelSpec{"spec", soundSpec})
@@ -67,12 +68,18 @@ func TestAFailureOutsideTheTestsLeavesNoVerdict(t *testing.T) {
 				result.ExitCode = end.ExitCode
 				result.Ending = end.Ending
 				result.Places = end.Places
+				fmt.Fprintln(c.Stdout, "\x1b[1ma worker is left\x1b[0m")
 			}
 			return result, err
 		}})
 		if !strings.Contains(r.NoVerdict, want) {
 			t.Errorf("want no verdict because of %q, got %q", want, r.NoVerdict)
 		}
+		if len(r.OutsideTests) != 1 {
+			t.Fatalf("want one failure outside the tests, got %+v", r.OutsideTests)
+		}
+		racestest.ExpectEqual(t, "message", r.OutsideTests[0].Failure.Message, "the test binary ends with exit code 1:\na worker is left")
+		racestest.ExpectEqual(t, "its race has the fault", r.OutsideTests[0].Race.Schedule.HasErrors(), true)
 	}
 }
 

@@ -6,9 +6,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// RunnerFor returns the runner for the schedules of a race. If that is a data race, advice or the finding of a probe, it
-// fails their last test.
+// RunnerFor returns the runner for the schedules of a race. If that is a data race, advice, the finding of a probe or a
+// failure outside the tests, it fails their last test.
 func RunnerFor(s *suite.BuiltSuite, race *races.Race, run suite.CaseRunner) suite.CaseRunner {
+	if race.IsOutsideTests {
+		return SeekingOutsideFailure(run, s.Module)
+	}
 	if race.Advice != "" {
 		return seekingAdvice(run, s, race)
 	}

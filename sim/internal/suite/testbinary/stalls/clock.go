@@ -44,12 +44,17 @@ type lastReading struct {
 	goroutine uint64
 	// points is StallObserver.points at the time of the reading.
 	points int
+	// work is realTimeMeter.total at the time of the reading.
+	work time.Duration
 }
 
 // beginClock prepares a test's faults. It returns how far it has set the clock ahead for a boundary.
 func (s *StallObserver) beginClock(test *testscope.StartedTest, faults []wire.ClockFault) (ahead time.Duration) {
 	c := &clockRecord{planned: slices.Clone(faults), counts: map[string]int{}, surveyed: map[int][]wire.SurveyedReading{}}
 	s.recordOf(test).clock = c
+	if slices.ContainsFunc(faults, func(f wire.ClockFault) bool { return f.Event == wire.StandsStill }) {
+		s.measureWork()
+	}
 	c.start = patched.SetClockAhead(0)
 	i := slices.IndexFunc(faults, func(f wire.ClockFault) bool { return f.Event.Period() > 0 })
 	if i < 0 {
@@ -99,9 +104,10 @@ func (s *StallObserver) readClock(value int64) int64 {
 	f := c.take(visit.Point())
 	if f.Event == wire.StandsStill && mayRepeat && value-previous.value <= int64(f.Length) {
 		value = previous.value
-		s.journal.Write(wire.JournalEntry{Test: test.Test, Clock: &wire.AppliedClockFault{ClockFault: f, Before: previous.visit, After: visit}})
+		applied := &wire.AppliedClockFault{ClockFault: f, Before: previous.visit, After: visit, Work: s.work.total - previous.work}
+		s.journal.Write(wire.JournalEntry{Test: test.Test, Clock: applied})
 	}
-	c.last = lastReading{visit: visit, value: value, goroutine: patched.Goroutine(), points: s.points}
+	c.last = lastReading{visit: visit, value: value, goroutine: patched.Goroutine(), points: s.points, work: s.work.total}
 	if f.Event.Period() > 0 {
 		s.awaitBoundary(test.Test, c, f)
 	}

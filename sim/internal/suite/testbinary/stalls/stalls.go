@@ -54,6 +54,8 @@ type StallObserver struct {
 	helped map[uint64]bool
 	// points counts the operations of all goroutines.
 	points int
+	// work stands still unless the run makes two readings of the clock equal.
+	work realTimeMeter
 }
 
 // Install returns nil for a run that neither surveys nor stalls, which then pays nothing.

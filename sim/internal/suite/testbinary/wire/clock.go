@@ -78,6 +78,9 @@ type AppliedClockFault struct {
 	ClockFault
 	// Before and After are the readings of the user's code on both sides of the event. Either is nil if there was none.
 	Before, After *SyncVisit `json:",omitempty"`
+	// Work is the real time that the suite's code has taken between the two readings of StandsStill. It differs between equal
+	// runs, so no run depends on it, and no report has it.
+	Work time.Duration `json:",omitempty"`
 }
 
 // A SurveyedReading is one reading of the clock by the user's code.

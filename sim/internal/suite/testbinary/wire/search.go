@@ -28,6 +28,8 @@ type SearchSettings struct {
 	Skipped []string `json:",omitempty"`
 	// Timeout, if not 0, is the time without the start or end of any test after which the running tests fail as hung.
 	Timeout time.Duration `json:",omitempty"`
+	// LeastSuiteTimeout replaces a shorter timeout of a whole Ginkgo suite, unless AsPlain is set. Package execute sets it.
+	LeastSuiteTimeout time.Duration `json:",omitempty"`
 	// ResyncAt, if not 0, is the time since the start at which the keys of ResyncScope are enqueued again.
 	ResyncAt    time.Duration
 	ResyncScope ResyncScope `json:",omitempty"`

@@ -64,6 +64,8 @@ type StallPlan struct {
 	OnlyStalls bool `json:",omitempty"`
 	// Extensions lengthens the timers of a TimerUse.Place, which makes the test of a control run more patient.
 	Extensions map[string]time.Duration `json:",omitempty"`
+	// Pause is how long the suite of a control run waits before the test begins. The pause of a spec precedes all specs.
+	Pause time.Duration `json:",omitempty"`
 }
 
 // A PlannedStall holds the goroutine that comes to a point.

@@ -29,6 +29,8 @@ func WhyNotRace(race *races.Race) string {
 	switch {
 	case race.Advice != "":
 		return "this is advice, and a real run shows only whether a test fails: add an assertion that objects to it, and search again"
+	case race.IsOutsideTests:
+		return "the suite fails outside its tests, and a real run shows only whether a test fails: move the check into a test, and search again"
 	case race.Failure.DataRace != nil:
 		return "the finding is a report of Go's race detector, which needs no real servers: to see it without the simulation, repeat the test with go test -race -count=100"
 	}

@@ -2,6 +2,7 @@ package clock
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -54,6 +55,9 @@ func shortenPeriod(a *analysis.FailureAnalysis) {
 
 // judgeClock says whose race a failure is whose schedule has faults of the clock.
 func judgeClock(a *analysis.FailureAnalysis) analysis.ControlVerdict {
+	if spansRealWork(a) {
+		return analysis.ControlVerdict{Excuse: needsEqualReadingsAroundWork}
+	}
 	f, _ := lastClockFault(a)
 	evidence := "the test passes if the two readings differ, as they nearly always do on Linux; the clocks of macOS and Windows are coarser"
 	if f.Event.Period() > 0 {
@@ -73,17 +77,36 @@ func judgeClock(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 // To aim a boundary, the clock jumps ahead before the test, which a real one does not. The control runs therefore have the
 // same jump, but their boundary passes as the test starts. The first keeps the short wait after the reading.
 func evidenceOfBoundary(a *analysis.FailureAnalysis, event wire.ClockEvent) string {
-	skipBoundaries := func(c *suite.Invocation) { c.Plan.SkipsBoundaries = true }
 	sameTiming := a.TestIn(a.RunChanged(a.Schedule, skipBoundaries))
 	if a.GetsFurther(sameTiming) {
 		return fmt.Sprintf("the test passes with the same timing if the %s ends before it starts", periodOf(event))
 	}
-	unaimed := withBoundaries(a.Schedule, func(p *wire.ClockPoint) { p.Reading = wire.TestStart })
-	withoutWait := a.TestIn(a.RunChanged(unaimed, skipBoundaries))
+	withoutWait := a.TestIn(a.RunChanged(unaimed(a.Schedule), skipBoundaries))
 	if a.GetsFurther(withoutWait) {
 		return "the test needs no boundary to fail: a few milliseconds after that reading suffice"
 	}
 	return ""
+}
+
+func skipBoundaries(c *suite.Invocation) { c.Plan.SkipsBoundaries = true }
+
+// unaimed returns a schedule in which no goroutine waits for a boundary.
+func unaimed(s races.Schedule) races.Schedule {
+	return withBoundaries(s, func(p *wire.ClockPoint) { p.Reading = wire.TestStart })
+}
+
+// MindsOnlyTheJump reports whether a failure stays if the clock jumps ahead for each boundary of its schedule, and nothing else
+// happens. The schedule need not be shrunk.
+func MindsOnlyTheJump(a *analysis.FailureAnalysis) bool {
+	boundaries := slices.DeleteFunc(a.Schedule.PlacedFaults(), func(f races.PlacedFault) bool {
+		point, isOfClock := wire.ParseClockPoint(f.Point)
+		return !isOfClock || point.Event.Period() == 0
+	})
+	if len(boundaries) == 0 {
+		return false
+	}
+	onlyJumps := a.RunChanged(unaimed(a.Schedule.WithOnly(boundaries)), skipBoundaries)
+	return a.FailsAgain(a.TestIn(onlyJumps)) && a.TestIn(a.Reference()).State == wire.Passed
 }
 
 // readingOfTest returns the first of the two readings beside a fault that is in a test file, or nil.

@@ -3,6 +3,7 @@ package clock
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -76,6 +77,7 @@ func (p *clockPlanner) RoundsLeft() int {
 // for its parent's trials, whose boundary it would move.
 func (p *clockPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	r.Plan.Faults = map[string]fault.Schedule{}
+	r.Packs = map[string]planning.TrialPack{}
 	r.NeedsOwnProcess = true // a repeated test has other times than the reference run
 	hasDay := false
 	for _, s := range p.searched.Narrow(&r, p.hasTrialsFor) {
@@ -88,7 +90,29 @@ func (p *clockPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		hasDay = hasDay || trials[i].endsDay()
 		r.Plan.Faults[s.Name] = trials[i].schedule()
 		r.Covers[s.Name] = planning.KeysOf(trials[i])
+		r.Packs[s.Name] = &readingsPack{trial: trials[i]}
 		p.untried[s.Name] = slices.Delete(trials, i, i+1)
 	}
 	return r
+}
+
+// A readingsPack implements planning.TrialPack for the equal readings of one trial. The first may fail the test and be excused,
+// because the code works between them, which must not hide a later pair that really can be equal.
+type readingsPack struct {
+	trial clockTrial
+	// isRepeated limits the trial to one further run, because a round goes on only while its count of trials falls.
+	isRepeated bool
+}
+
+// KeepUnreached implements planning.TrialPack.
+func (p *readingsPack) KeepUnreached(test *suite.TestRun, next *suite.FaultPlan) []planning.TrialKey {
+	planned := p.trial.schedule()
+	unreached := slices.DeleteFunc(slices.Clone(planned), func(f engine.Fault) bool { return slices.Contains(test.Faults, f) })
+	isCutOff := len(unreached) > 0 && len(unreached) < len(planned)
+	if !isCutOff || p.isRepeated {
+		return nil
+	}
+	p.isRepeated = true
+	next.Faults[test.Name] = unreached
+	return planning.KeysOf(p.trial)
 }
