@@ -60,6 +60,9 @@ func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths
 		if isWanted && !shown[n.String()] {
 			shown[n.String()] = true
 			fmt.Fprint(a.Err, report.Printable(n.String()))
+			if n.IsIgnoredInput {
+				s.IgnoredInputs = append(s.IgnoredInputs, n.Text)
+			}
 		}
 	}
 	if use == loadWithFindings {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 	"runtime"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -147,6 +148,9 @@ func replayCases(a *cli.App, r *replay.PlanRunner, s *scenariofiles.Selection, p
 		for _, text := range replay.Omissions(&s.CodeSource, paths, p) {
 			warnOrFail(a, record, text, r.Strict)
 		}
+	}
+	if r.Strict && len(s.IgnoredInputs) > 0 { // their warnings have been printed
+		warnOrFail(a, record, strings.Join(s.IgnoredInputs, "; "), true)
 	}
 	runs := r.RunUntil(ctx, p.Cases)
 	a.OnSignal(cli.Finish)

@@ -65,6 +65,8 @@ type Notice struct {
 	Listing string
 	// Brief, if set, replaces Text on a calm screen.
 	Brief string
+	// IsIgnoredInput is set for a warning about an input of the user that has no effect. It fails a command with --strict.
+	IsIgnoredInput bool
 }
 
 func (n Notice) section() Section {

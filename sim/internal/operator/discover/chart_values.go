@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
@@ -33,6 +34,14 @@ func ChangesByValues(o *Operator) (changes []string, isKnown bool) {
 		}
 	}
 	return changes, true
+}
+
+// UnknownValues returns the keys of Options.Values that the chart does not know.
+func UnknownValues(o *Operator) []helm.UnknownValue {
+	if o.chart == nil || len(o.chart.values) == 0 {
+		return nil
+	}
+	return helm.UnknownValues(o.chart.dir, o.chart.folder, o.chart.values)
 }
 
 // settingsOf returns the words that describe each flag of a pod, each variable and the namespace, under a key of their own.

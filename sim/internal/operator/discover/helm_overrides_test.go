@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
-// The user's values select the chart and change it, also in its modes. Those without an effect are named.
+// The user's values select the chart and change it, also in its modes. Those that the chart does not know are named.
 func TestChartValues(t *testing.T) {
 	files := map[string]string{
 		"cmd/operator/main.go":              mainFile,
@@ -58,7 +58,7 @@ spec:
 	if modes := o.Modes(); len(modes) != 1 || !slices.Equal(modes[0].Args, []string{"--turbo=3"}) {
 		t.Errorf("got the modes %+v", modes)
 	}
-	if got, want := UnknownValues(o), []string{"mill.szie", "other", "pinned"}; !slices.Equal(got, want) {
+	if got, want := UnknownValues(o), []helm.UnknownValue{{Path: "mill.szie", Nearest: "mill.size"}, {Path: "other"}}; !slices.Equal(got, want) {
 		t.Errorf("got the unknown values %q, want %q", got, want)
 	}
 }

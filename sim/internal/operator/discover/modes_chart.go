@@ -103,13 +103,3 @@ func flagGroups(args []string) map[string][]string {
 	}
 	return groups
 }
-
-// UnknownValues returns the dotted paths of those Options.Values without which the chart renders the same objects,
-// such as a misspelled name or a value that repeats the default.
-func UnknownValues(o *Operator) []string {
-	ic := o.chart
-	if ic == nil || len(ic.values) == 0 {
-		return nil
-	}
-	return helm.ValuesWithoutEffect(ic.dir, ic.folder, ic.values, ic.switched)
-}

@@ -32,6 +32,8 @@ type CodeSource struct {
 	Setups string
 	// Inputs are what the project's answers have added to the setups.
 	Inputs []checklint.AnswerInput
+	// IgnoredInputs are the warnings about the user's inputs that were printed while the operator was prepared.
+	IgnoredInputs []string
 	// Deprecations, if not nil, reports the old names in the scenarios that are loaded.
 	Deprecations *Deprecations
 }

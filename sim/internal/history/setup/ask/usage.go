@@ -102,12 +102,4 @@ func (u *AnswerUsage) Report() {
 		}
 		u.Log.Notify(render.Warning, text)
 	}
-	all, s := setup.AnswersOf(u.Subject).List, u.Subject
-	for _, path := range discover.UnknownValues(s.Operator) {
-		for _, a := range all {
-			if slices.Contains(a.ChartPaths(), path) {
-				u.Log.Notifyf(render.Warning, "%s: the chart value %s changes nothing in %s", a.Pos, path, s.Operator.Source)
-			}
-		}
-	}
 }

@@ -35,14 +35,20 @@ func ReadValues(files []string) (map[string]any, error) {
 // valuesFor returns the user's values as they reach a chart. A distribution often wraps the chart in one of its own, whose
 // values have a section with the name of the wrapped chart. That chart then gets its section and the global values.
 func valuesFor(c *chart.Chart, user map[string]any) map[string]any {
-	section, isWrapped := user[c.Name()].(map[string]any)
-	_, isOwnValue := c.Values[c.Name()]
-	isDependency := slices.ContainsFunc(c.Metadata.Dependencies, func(d *chart.Dependency) bool { return d.Name == c.Name() || d.Alias == c.Name() })
-	if !isWrapped || isOwnValue || isDependency {
+	if !isWrapped(c, user) {
 		return user
 	}
+	section := user[c.Name()].(map[string]any)
 	if global, has := user[common.GlobalKey]; has {
 		return loader.MergeMaps(section, map[string]any{common.GlobalKey: global})
 	}
 	return section
+}
+
+// isWrapped reports whether the user's values are those of a chart that wraps c.
+func isWrapped(c *chart.Chart, user map[string]any) bool {
+	_, hasSection := user[c.Name()].(map[string]any)
+	_, isOwnValue := c.Values[c.Name()]
+	isDependency := slices.ContainsFunc(c.Metadata.Dependencies, func(d *chart.Dependency) bool { return d.Name == c.Name() || d.Alias == c.Name() })
+	return hasSection && !isOwnValue && !isDependency
 }
