@@ -44,6 +44,7 @@ func (e *Env) Compile(source string) (*Program, error) {
 	if err != nil {
 		return nil, &Error{Line: 1, Column: 1, Message: err.Error()}
 	}
+	program.folds = e.foldsIn(program, ast.NavigateAST(tree), reads)
 	program.comparisons = sync.OnceValue(func() []comparison { return e.comparisonsIn(program) })
 	return program, nil
 }

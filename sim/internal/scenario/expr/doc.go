@@ -7,7 +7,8 @@
 //	pods().exists(p, p.metadata.name.startsWith("web-"))
 //
 // An expression is compiled once and evaluated after every write to a kind that it reads, so
-// evaluation fetches objects lazily.
+// evaluation fetches objects lazily. A ProgramTracker also keeps what a loop has found for each object, so that a write costs
+// one round of the loop and not one for every object.
 //
 // The caller supplies kinds and objects.
 package expr

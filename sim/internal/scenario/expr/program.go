@@ -23,6 +23,7 @@ type Program struct {
 	source string
 	cel    cel.Program
 	loops  bool
+	folds  []*fold
 	kinds  []string
 	named  map[string][]string // the keys read, for kinds that are read only by constant keys
 	tree   *ast.AST

@@ -134,6 +134,7 @@ func plan(reads map[int64]reader) interpreter.InterpretableDecorator {
 			if all, isRead := reads[call.Args()[0].ID()]; isRead && all.list {
 				return &counted{Interpretable: call, kind: all.kind.Name}, nil
 			}
+			return &summed{call}, nil
 		}
 		r, reads := reads[step.ID()]
 		if !isCall || !reads {
@@ -150,6 +151,9 @@ func plan(reads map[int64]reader) interpreter.InterpretableDecorator {
 func (p *planned) Eval(vars interpreter.Activation) ref.Val {
 	known, _ := vars.ResolveName(worldName)
 	world := known.(World)
+	if tracked := foldOver(world, p.ID()); tracked != nil {
+		return types.NewDynamicList(content{}, tracked.representatives())
+	}
 	if p.list {
 		return types.NewDynamicList(content{}, world.Objects(p.kind.Name))
 	}
