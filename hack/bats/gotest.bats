@@ -47,6 +47,8 @@ compile_example() {
   write_example
   sed -i 's|^\t"testing"|\t"fmt"\n\t"log/slog"\n&|; s|^\t\treturn Start|\t\tfmt.Printf("I am %s\\n", env.Process())\n\t\tslog.New(env.LogHandler()).Info("starting")\n&|' widgets_test.go
   cp "$BATS_TEST_DIRNAME/testdata/specs_test.go.txt" specs_test.go
+  mkdir idle # for a controller that creates nothing, and so cannot exceed the scenario's limit
+  sed 's/under: Widget}]/&, allowAbsent: true/' testdata/widget-created.yaml >idle/widget-created.yaml
   go test -c -o ../widgets.test .
 }
 

@@ -91,17 +91,21 @@ func TestASearchWaitsForARetry(t *testing.T) {
 	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first"), exitFailed, "the state recovers after 10m")
 }
 
-func TestAMissingKeyLeavesAVerdictUnlessItIsMisspelled(t *testing.T) {
+func TestAMissingLabelLeavesAVerdictOnlyToASavedFinding(t *testing.T) {
 	const check = `eventually: 'configmap("default/shopp") == null', within: 30s`
-	for condition, code := range map[string]int{
+	for condition, codeIfSaved := range map[string]int{
 		`configmap("default/shop").metadata.labels.blocked == "a"`:                                       exitOK,
+		`configmap("default/shop").metadata.labels.color == "blue"`:                                      exitOK,
 		`configmap("default/shop").metadata.labels.colour == "a"`:                                        exitInconclusive,
 		`configmap("default/shop").metadata.labels.blocked == "a" || configmap("default/shopp") != null`: exitInconclusive,
 	} {
 		t.Run(condition, func(t *testing.T) {
 			enterUntested(t, check, "never: '"+condition+"'", "{name: shop,", "{name: shop, labels: {color: red},")
-			expect(t, strings.Fields("run misspelled.yaml"), code, "1 warning")
+			expect(t, strings.Fields("run misspelled.yaml"), exitInconclusive, "1 warning")
 			expect(t, strings.Fields("run --strict misspelled.yaml"), exitFailed)
+			const saved = "misspelled-none-shop-is-deleted-0123abcd"
+			write(t, ".", map[string]string{saved + ".yaml": strings.Replace(readFile(t, "misspelled.yaml"), "name: misspelled", "name: "+saved, 1)})
+			expect(t, []string{"run", saved + ".yaml"}, codeIfSaved)
 		})
 	}
 }

@@ -165,6 +165,8 @@ type SearchCoverage struct {
 	NeverJudged []string `json:"neverJudged"`
 	// NeverReached lists the "sometimes" conditions that were true in no run, except those with allowAbsent.
 	NeverReached []string `json:"neverReached"`
+	// Supplied lists the checks whose premise only a run with faults has had, such as a failed reconcile for retriesBackOff.
+	Supplied []string `json:"-"`
 }
 
 // A NoVerdict is an inconclusive run: it hung or was nondeterministic.

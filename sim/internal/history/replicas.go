@@ -70,7 +70,7 @@ func (s *Scenario) withLeaderChecks(all []map[string]any) []map[string]any {
 	if len(s.Election.Kinds) == 0 {
 		return all
 	}
-	return slices.Insert(all, 0, map[string]any{"name": "old-leader-stops", "leaderStops": s.Election.Lease, "kinds": s.Election.Kinds})
+	return slices.Insert(all, 0, map[string]any{"name": oracle.OldLeaderStops, "leaderStops": s.Election.Lease, "kinds": s.Election.Kinds})
 }
 
 // describeReplicas extends the description of a scenario with two replicas.

@@ -2,6 +2,7 @@ package state
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
@@ -68,6 +69,29 @@ func FirstRetryBurst(t *engine.Trace) *RetryBurst {
 		}
 	}
 	return nil
+}
+
+// HasFailedReconcile reports whether a reconcile of one of the processes has had a failed request, or has asked for a
+// rate-limited retry. Only such a reconcile can begin a burst.
+func HasFailedReconcile(t *engine.Trace, processes []string) bool {
+	gets := map[[3]string]*engine.Note{}
+	for i := range t.Notes {
+		n := &t.Notes[i]
+		if n.Op == "" || !slices.Contains(processes, n.Process) {
+			continue
+		}
+		switch key := [3]string{n.Process, n.Source, n.Key}; n.Op {
+		case protocol.QueueGet:
+			gets[key] = n
+		case protocol.QueueRateLimited:
+			return true
+		case protocol.QueueDone:
+			if gets[key] != nil && lastFailure(t, gets[key], n.After) >= 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // lastFailure returns the last step before to at which a request fails for the reconcile that began with get, or -1. That an

@@ -71,10 +71,15 @@ func (a *AtMost) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		allowed[Bound{Kind: b.Kind, Under: b.Under, By: b.By}] = b
 	}
 	there := newObjectCounter(t)
+	counted := map[Bound]bool{}
+	for f := range there.members {
+		counted[f.bound()] = true
+	}
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		for j := range s.Changes {
 			for _, f := range there.apply(makerOf(s, &s.Changes[j]), &s.Changes[j]) {
+				counted[f.bound()] = true
 				bound := allowed[f.bound()]
 				if all := there.members[f]; bound != nil && len(all) > bound.at(s.At) {
 					return c.failsAfter(s.At, s, fmt.Sprintf("%s at %s creates too many objects of kind %s: expected at most %d, found %d",
@@ -83,7 +88,21 @@ func (a *AtMost) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 			}
 		}
 	}
-	return c.holds(t.End, "no limit was exceeded")
+	r := c.holds(t.End, "no limit was exceeded")
+	for _, b := range a.Bounds {
+		if b.Count > 0 { // a limit of 0 says that the absence is meant
+			r = r.Needs(b.subject(), counted[Bound{Kind: b.Kind, Under: b.Under, By: b.By}])
+		}
+	}
+	return r
+}
+
+// subject describes one of the objects that the bound counts.
+func (b *Bound) subject() string {
+	if b.By != "" {
+		return fmt.Sprintf("an object of kind %s that %s creates", b.Kind, b.By)
+	}
+	return fmt.Sprintf("an object of kind %s with an owner of kind %s", b.Kind, b.Under)
 }
 
 func (f objectGroup) String() string {

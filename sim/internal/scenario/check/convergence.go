@@ -36,7 +36,7 @@ func (c *compiled) afterSettling(within time.Duration, evaluate func(*settledPer
 			return r
 		}
 		first, _ := slices.BinarySearchFunc(t.Steps, from+1, func(s engine.Step, at time.Duration) int { return cmp.Compare(s.At, at) })
-		return evaluate(&settledPeriod{c, from, t.Steps[first:], t.Steps, t.End})
+		return m.needsProcess(evaluate(&settledPeriod{c, from, t.Steps[first:], t.Steps, t.End}), t, "", from)
 	}}
 }
 

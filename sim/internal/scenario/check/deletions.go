@@ -34,8 +34,13 @@ func (d *DeletionsEnd) watch(c *compiled) checkState { return atEnd{c, d.evaluat
 func (d *DeletionsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	since := map[engine.Ref]time.Duration{} // when each object started terminating
 	last := map[engine.Ref]engine.Revision{}
+	hasCompleted := false
 	see := func(at time.Duration, all []engine.Change) {
 		for _, c := range all {
+			isGone := c.After == nil || c.Type == engine.Deleted
+			if isGone && isSignificant(c) {
+				hasCompleted = true
+			}
 			if _, known := since[c.Ref]; !isBeingDeleted(c.After) {
 				delete(since, c.Ref)
 			} else if last[c.Ref] = c.After; !known {
@@ -54,7 +59,19 @@ func (d *DeletionsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result
 		}
 	}
 	if len(stuck) == 0 {
-		return c.holds(t.End, "every deletion completed")
+		r := c.holds(t.End, "every deletion completed")
+		for i := range t.Steps {
+			s := &t.Steps[i]
+			if s.Point.Process != engine.User {
+				continue
+			}
+			for _, change := range s.Changes {
+				if _, isPending := since[change.Ref]; isPending {
+					r = r.Needs(fmt.Sprintf("the time to see whether the deletion of %s completes", change.Ref), false)
+				}
+			}
+		}
+		return r.Needs("a deletion", hasCompleted)
 	}
 	slices.SortFunc(stuck, func(a, b engine.Ref) int {
 		return cmp.Or(cmp.Compare(since[a], since[b]), cmp.Compare(a.String(), b.String()))

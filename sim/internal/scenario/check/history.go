@@ -94,11 +94,10 @@ type historyBuilder struct {
 func (h *historyBuilder) passSteps(before int) {
 	for ; h.step < min(before, len(h.trace.Steps)) && h.trace.Steps[h.step].At <= h.until; h.step++ {
 		s := &h.trace.Steps[h.step]
-		switch s.Point.Verb {
-		case engine.VerbStart, engine.VerbStop:
+		if s.Point.Verb == engine.VerbStart {
 			h.stopped(s.Point.Process, s.At)
-		case "crash", "restart": // timeline events that kill a process
-			h.stopped(s.Point.Object, s.At)
+		} else if process := stoppedBy(s); process != "" {
+			h.stopped(process, s.At)
 		}
 	}
 }

@@ -46,6 +46,7 @@ func (l *LeaderStops) watch(c *compiled) checkState { return atEnd{c, l.evaluate
 
 func (l *LeaderStops) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	election := state.BeginElection(t, l.Lease, m.spec.replicas[l.Lease])
+	hasLost := false // a replica has lost the Lease, and the run has outlasted its time to notice
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		within := l.Within
@@ -57,10 +58,15 @@ func (l *LeaderStops) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result 
 				l.Lease, syntax.ShortDuration(within), FormatTime(term.Ended), s.Point, FormatTime(s.Raised)))
 		}
 		election.Observe(s)
+		for _, replica := range m.spec.replicas[l.Lease] {
+			if term, _ := election.Term(replica); term.Ended > 0 && term.Ended+within < t.End {
+				hasLost = true
+			}
+		}
 	}
 	r := c.holds(t.End, "no replica kept writing after it lost the lease")
 	r.Vacuous = election.Duration == 0
-	return r
+	return r.Needs("a replica that loses the lease early enough to overstay", hasLost)
 }
 
 // covers reports whether a step is a write that only the leader may make.

@@ -22,6 +22,8 @@ type Monitor struct {
 	turn   int
 	grace  *Grace
 	jitter time.Duration
+
+	controllers []string // the processes under test
 }
 
 // Grace relaxes the checks for a run with faults. Every deadline is extended to at least Bound
@@ -48,11 +50,11 @@ func (m *Monitor) deadline(due time.Duration) time.Duration {
 
 // A slot holds the current value of one expression.
 type slot struct {
-	used   bool
-	before bool // the value before the current step
-	now    bool
-	err    error
-	turn   int // Monitor.turn at the last evaluation; prevents evaluating twice for one step
+	tracker *expr.ProgramTracker // nil if no check of the variant uses the expression
+	before  bool                 // the value before the current step
+	now     bool
+	err     error
+	turn    int // Monitor.turn at the last evaluation; prevents evaluating twice for one step
 }
 
 // applied reports whether the expression could be evaluated. An unset field is a normal state. A
@@ -81,7 +83,7 @@ func (s *Spec) Monitor(variant string, w expr.World) *Monitor {
 		m.states = append(m.states, c.Demand.watch(c))
 		for _, program := range []int{c.expr, c.when} {
 			if program >= 0 {
-				m.slots[program].used = true
+				m.slots[program].tracker = s.programs[program].Track(w)
 			}
 		}
 	}
@@ -124,6 +126,9 @@ func (m *Monitor) Observe(step *engine.Step) {
 	m.caused = false
 	for i := range m.slots {
 		m.slots[i].before = m.slots[i].now
+		if tracker := m.slots[i].tracker; tracker != nil {
+			tracker.Observe(step.Changes)
+		}
 	}
 	for i := range step.Changes {
 		changed := step.Changes[i].Ref
@@ -141,11 +146,11 @@ func (m *Monitor) Observe(step *engine.Step) {
 // evaluate evaluates an expression at most once for each step. It reports whether it did.
 func (m *Monitor) evaluate(program int) bool {
 	s := &m.slots[program]
-	if !s.used || s.turn == m.turn {
+	if s.tracker == nil || s.turn == m.turn {
 		return false
 	}
 	s.turn = m.turn
-	s.now, s.err = m.spec.programs[program].Eval(m.world)
+	s.now, s.err = s.tracker.Eval()
 	return true
 }
 

@@ -55,7 +55,7 @@ func (q *Quiet) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 		}
 	}
 	if len(writes) == 0 {
-		return c.holds(t.End, fmt.Sprintf("no write after %s", FormatTime(from.at)))
+		return m.needsProcess(c.holds(t.End, fmt.Sprintf("no write after %s", FormatTime(from.at))), t, q.Process, from.at)
 	}
 	first, last := &t.Steps[writes[0]], &t.Steps[writes[len(writes)-1]]
 	key, n := mostFrequent(t.Steps, writes)

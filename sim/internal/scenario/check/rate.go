@@ -51,7 +51,7 @@ func (r *Rate) Traits() Traits { return Traits{Exact: true} }
 
 func (r *Rate) watch(c *compiled) checkState { return atEnd{c, r.evaluate} }
 
-func (r *Rate) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
+func (r *Rate) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var matched []int
 	per := max(r.Per, 1) // at least 1 ns, so that a window contains the request that it ends at
 	from := 0
@@ -72,7 +72,11 @@ func (r *Rate) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		return c.failsVacuous(t.End, "no request matched; if none is expected, write atMost: 0")
 	}
 	most := densest(t.Steps, matched, per)
-	return c.holds(t.End, fmt.Sprintf("%d requests, at most %d within %s", len(matched), len(most), FormatTime(r.Per)))
+	result := c.holds(t.End, fmt.Sprintf("%d requests, at most %d within %s", len(matched), len(most), FormatTime(r.Per)))
+	if len(matched) == 0 {
+		return m.needsProcess(result, t, r.Process, 0)
+	}
+	return result
 }
 
 func (r *Rate) exceeded(c *compiled, t *engine.Trace, inside []int) Result {

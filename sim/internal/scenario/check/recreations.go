@@ -36,6 +36,7 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	made := map[engine.Ref]place{}
 	empty := map[place]bool{} // where the process deleted an object and has not replaced it yet
 	again := map[place]int{}
+	hasCreated := false
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		for _, change := range s.Changes {
@@ -46,6 +47,7 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 				delete(made, change.Ref)
 				empty[at] = empty[at] || at.process == s.Point.Process
 			case change.Type == engine.Added && isSignificant(change):
+				hasCreated = hasCreated || s.Point.Process != engine.User
 				at = place{s.Point.Process, change.Ref.Kind, strings.Join(jsonobj.OwnerUIDs(change.After.Content()), " ")}
 				if made[change.Ref] = at; empty[at] {
 					empty[at] = false
@@ -58,5 +60,5 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 			}
 		}
 	}
-	return c.holds(t.End, fmt.Sprintf("no object was recreated more than %d times", r.AtMost))
+	return c.holds(t.End, fmt.Sprintf("no object was recreated more than %d times", r.AtMost)).Needs("an object that a process creates", hasCreated)
 }

@@ -32,11 +32,13 @@ func (f *Refused) watch(c *compiled) checkState { return atEnd{c, f.evaluate} }
 
 func (f *Refused) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	inARow := map[string]int{}
+	hasWritten := false
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		if s.Point.Process == engine.User || !engine.IsWrite(s.Point.Verb) {
 			continue
 		}
+		hasWritten = true
 		name := s.Point.Name()
 		switch {
 		case s.Class() != engine.ClassClientError:
@@ -49,5 +51,5 @@ func (f *Refused) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 				name, inARow[name], FormatTime(s.At), s.Outcome, f.AtMost))
 		}
 	}
-	return c.holds(t.End, fmt.Sprintf("no write was rejected more than %d times in a row", f.AtMost))
+	return c.holds(t.End, fmt.Sprintf("no write was rejected more than %d times in a row", f.AtMost)).Needs("a write request of a process", hasWritten)
 }

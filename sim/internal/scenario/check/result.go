@@ -21,6 +21,8 @@ type Result struct {
 	// never happened. Such a check fails or passes depending on its type and on whether the checks
 	// are relaxed for injected faults (see Grace).
 	Vacuous bool
+	// Lacks is set for a check that has passed, but could not have failed. It names the premise that the run lacks.
+	Lacks string `json:",omitempty"`
 	// After is the step that violated the check, and thus a likely cause. It is set only for checks
 	// that are evaluated after each write.
 	After engine.Point

@@ -49,6 +49,7 @@ type notFoundReport struct {
 func (d *ComplaintsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	there := map[engine.Ref]time.Duration{} // the creation time of each existing object
 	said := map[notFoundReport]time.Duration{}
+	hasReported := false
 	see := func(at time.Duration, all []engine.Change) {
 		for _, change := range all {
 			if _, known := there[change.Ref]; change.After == nil {
@@ -61,6 +62,7 @@ func (d *ComplaintsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Resul
 				return old.by == change.Ref && !slices.Contains(now, old.missing)
 			})
 			for _, missing := range now {
+				hasReported = true
 				if _, known := said[notFoundReport{change.Ref, missing}]; !known {
 					said[notFoundReport{change.Ref, missing}] = at
 				}
@@ -86,7 +88,7 @@ func (d *ComplaintsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Resul
 		}
 	}
 	if len(lines) == 0 {
-		return c.holds(t.End, "no condition reports an existing object as not found")
+		return c.holds(t.End, "no condition reports an existing object as not found").Needs("a condition that reports an object as not found", hasReported)
 	}
 	slices.Sort(lines)
 	return c.fails(first, slices.Compact(lines)...)

@@ -11,18 +11,20 @@
 // A premise that the kind's schema rules out is a mistake, and fails the run: see Analysis.Mistakes. Any other premise
 // that never held gives a Warning, and so does a stub that never answered: see Review.
 //
+// A check without an expression has premises too, such as a deletion for cleansUp. It looks for those as it is evaluated, and
+// names a missing one in check.Result.Lacks.
+//
 // An input that the fakes ignore also leaves a scenario untested, and also gives a Warning: see Analysis.Ignored.
 //
 // # Warnings
 //
-// A warning about a check or an ignored input leaves the run without a verdict. That of a stub fails only with --strict,
-// and so does that of a key which an object never had, unless the run has a similar key.
+// A warning about a check or an ignored input leaves the run without a verdict. That of a stub fails only with --strict.
 //
 // In diff, an expression has to fit only one of the two revisions, so a check can read a field that the fix adds. These
 // get a warning:
 //
 //   - an object that never existed, or a list that was always empty, also after filter;
-//   - a label, a finalizer or a field without a schema that never existed;
+//   - a label, a finalizer or a field without a schema that never existed, and a name or a label's value that selects nothing;
 //   - a field whose parent or list item never existed, without a guard;
 //   - a value outside a CRD's enum, or one that differs from a value of the run only in case or by one letter;
 //   - an eventually that passed before its objects existed or before the run began, and a check that did not apply;

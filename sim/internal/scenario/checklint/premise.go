@@ -22,9 +22,14 @@ type premise struct {
 	impossible bool
 	// slip is set if the premise is about a wrong value or type, which a declared absence does not excuse.
 	slip bool
-	// isKey is set for the key of an object that exists. A controller could add such a key, so the check could have failed,
-	// unless the hint shows a misspelling.
-	isKey bool
+	// isUpToController, if not nil, reports whether a controller decides about the premise, as about a label that it may add.
+	// A name that resembles one of the run is more likely misspelled.
+	isUpToController func(*recording) bool
+	// isDataKey is set for a key of a map other than the labels. A label selects the objects that a check is about, whereas a
+	// check may well forbid any other key, which only a wrong controller would add.
+	isDataKey bool
+	// holdsElsewhere, if not nil, reports whether the run meets the premise outside the objects that test reads.
+	holdsElsewhere func(*recording) bool
 	// remedy, if not empty, says how to declare that a slip is meant.
 	remedy string
 	// onlyIf, if not empty, is an expression that must have held at some time for the premise to matter.
@@ -187,8 +192,9 @@ func (f *premiseFinder) field(operand ast.Expr, name string) {
 		p.never = fmt.Sprintf("%s is %s, and has no field %q", text, is, name)
 	default:
 		p.impossible, p.never = false, fmt.Sprintf("%s never had the key %q", text, name)
-		p.isKey = true
 		p.hint = func(run *recording) string { return suggestion(name, run.namesIn(f.reads, fieldName(operand)), "") }
+		p.isUpToController = func(run *recording) bool { return p.hint(run) == "" }
+		p.isDataKey = fieldName(operand) != "labels"
 	}
 	f.add(p)
 }

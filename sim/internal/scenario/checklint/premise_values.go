@@ -74,6 +74,7 @@ func (f *premiseFinder) equality(field, literal ast.Expr) {
 	if value == "" || name == "" {
 		return
 	}
+	defer f.selector(field, value) // after the premise of the spelling, which allowAbsent does not excuse
 	p := premise{
 		test: fmt.Sprintf("dyn(%s) == %q", f.text(field), value), never: fmt.Sprintf("%s was never %q", f.text(field), value), needsHint: true, slip: true,
 		remedy: "; if that is meant, wrap the field in dyn()",
@@ -83,6 +84,29 @@ func (f *premiseFinder) equality(field, literal ast.Expr) {
 		return
 	} else if allowed != nil {
 		p.hint = func(*recording) string { return " (the schema allows " + strings.Join(allowed, ", ") + ")" }
+	}
+	f.add(p)
+}
+
+// selector adds the premise that some object has had a label or a name to which the expression compares. Such a comparison
+// selects the objects that the check is about, so no other part of the check matters if it selects none. An object that the
+// expression does not read serves too: a check may well demand that a replica never gets the label of the primary.
+func (f *premiseFinder) selector(field ast.Expr, value string) {
+	path := field
+	if argumentsOf(field, "orValue") != nil {
+		path = field.AsCall().Target()
+	}
+	parent, name, _ := selection(path)
+	isLabel := fieldName(parent) == "labels"
+	isName := fieldName(parent) == "metadata" && name == "name" && len(f.loops) > 0
+	if !isLabel && !isName {
+		return
+	}
+	p := premise{test: fmt.Sprintf("dyn(%s) == %q", f.text(field), value), never: fmt.Sprintf("%s was never %q", f.text(field), value)}
+	p.isUpToController = func(*recording) bool { return true } // equality finds a misspelled value
+	if isLabel {
+		p.holdsElsewhere = func(run *recording) bool { return slices.Contains(run.labelValues(f.reads, name), value) }
+		p.hint = func(run *recording) string { return suggestion(value, run.labelValues(f.reads, name), "the run had") }
 	}
 	f.add(p)
 }

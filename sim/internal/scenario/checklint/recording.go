@@ -51,12 +51,14 @@ func (r *recording) writes(kinds ...string) iter.Seq2[time.Duration, []engine.Ch
 // firstTrue returns the first time at which an expression was true.
 func (r *recording) firstTrue(p *expr.Program) (time.Duration, bool) {
 	objects := state.Objects{}
+	tracker := p.Track(objects)
 	for at, changes := range r.writes(p.Kinds()...) {
 		objects.Apply(changes)
+		tracker.Observe(changes)
 		if at != beforeSteps && !slices.ContainsFunc(changes, func(c engine.Change) bool { return p.Reads(c.Ref.Kind, c.Ref.Key()) }) {
 			continue
 		}
-		if holds, _ := p.Eval(objects); holds { // an expression with an error is not true
+		if holds, _ := tracker.Eval(); holds { // an expression with an error is not true
 			return at, true
 		}
 	}
@@ -111,6 +113,18 @@ func (r *recording) valuesOf(reads map[int64]read, field string) []string {
 	r.visitField(reads, field, func(value any) {
 		if text, ok := value.(string); ok {
 			values[text] = true
+		}
+	})
+	return slices.Sorted(maps.Keys(values))
+}
+
+// labelValues returns the sorted values of a label.
+func (r *recording) labelValues(reads map[int64]read, label string) []string {
+	values := map[string]bool{}
+	r.visitField(reads, "labels", func(labels any) {
+		all, _ := labels.(map[string]any)
+		if value, ok := all[label].(string); ok {
+			values[value] = true
 		}
 	})
 	return slices.Sorted(maps.Keys(values))

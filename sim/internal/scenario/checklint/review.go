@@ -18,7 +18,7 @@ type Warning struct {
 	Message string
 	// IsIgnoredInput is set for an object or event of the scenario. Such a warning belongs to the run even if Pos is in a fixture.
 	IsIgnoredInput bool
-	// CouldFail is set for a check that only reads a key which never existed, and which resembles no other.
+	// CouldFail is set for a check that only reads a key which never existed, is no label, and resembles no other key.
 	CouldFail bool
 	// LeavesNoVerdict is set if the run's pass may be wrong. Other warnings, such as that of an unused stub, fail only with --strict.
 	LeavesNoVerdict bool
@@ -56,9 +56,8 @@ func Combine(reviews []Review) {
 	}
 }
 
-// Review examines the checks and stubs of a finished run. generated reports that vmreplay wrote the scenario, and so
-// gave it all the oracles and stubs that might apply.
-func (a *Analysis) Review(r *run.Result, generated bool) (review Review) {
+// Review examines the checks and stubs of a finished run.
+func (a *Analysis) Review(r *run.Result, authorship Authorship) (review Review) {
 	if r.Status != run.Judged || slices.Contains(r.Failed(), check.ExpressionsFitSchemas) {
 		return review
 	}
@@ -70,17 +69,19 @@ func (a *Analysis) Review(r *run.Result, generated bool) (review Review) {
 			review.Add(c.Pos, fmt.Sprintf("check %q: %s", c.Name, r.Checks[at].Message))
 			continue
 		}
-		if at < 0 || (c.AllowAbsent || generated) && c.Demand.Traits().Condition.Source == "" {
+		needNotApply := c.AllowAbsent || authorship.isGenerated(c, r.Scenario.Expect)
+		isExempt := needNotApply && c.Demand.Traits().Condition.Source == ""
+		if at < 0 || isExempt {
 			continue
 		}
-		problem, couldFail := a.problemOf(c, r.Checks[at], r)
+		problem, couldFail := a.problemOf(c, r.Checks[at], r, authorship)
 		if problem == "" {
 			review.Add(c.Pos, "")
 			continue
 		}
 		review.Warnings = append(review.Warnings, Warning{Pos: c.Pos, Message: fmt.Sprintf("check %q: %s", c.Name, problem), CouldFail: couldFail})
 	}
-	reviewStubs(&review, r, generated)
+	reviewStubs(&review, r, authorship != Authored)
 	return review
 }
 
@@ -91,7 +92,7 @@ const (
 )
 
 // problemOf returns the first reason why a check could not have failed in a run, or "". couldFail is as in Warning.
-func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result) (problem string, couldFail bool) {
+func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result, authorship Authorship) (problem string, couldFail bool) {
 	if _, onlyReports := c.Demand.(*check.Sometimes); onlyReports || !result.OK {
 		return "", false
 	}
@@ -107,18 +108,24 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result)
 		if missingKey != "" && p.notYet == "" { // only an object or a list is independent of that key
 			continue
 		}
-		switch unmet := a.unmet(p, run, c, result); {
-		case unmet == "":
-		case p.isKey && p.hint(run) == "":
-			missingKey = unmet
-		default:
+		unmet := a.unmet(p, run, c, result)
+		if unmet == "" {
+			continue
+		}
+		// The check of a saved finding has failed before, and the fix may be that the controller no longer adds a label.
+		mayBeAbsent := p.isDataKey || authorship == Generated
+		if !mayBeAbsent || p.isUpToController == nil || !p.isUpToController(run) {
 			return unmet, false
 		}
+		missingKey = unmet
 	}
-	if missingKey != "" {
-		return missingKey, true
+	switch {
+	case missingKey == "":
+		return problemOfWhole(c, a.program(source), run), false
+	case authorship == Generated:
+		return "", false
 	}
-	return problemOfWhole(c, a.program(source), run), false
+	return missingKey, true
 }
 
 // problemOfWhole is problemOf for an expression whose premises have all held.
@@ -158,6 +165,9 @@ func (a *Analysis) unmet(p premise, run *recording, c *check.Check, result check
 	if c.AllowAbsent && !p.slip {
 		return ""
 	}
+	if p.holdsElsewhere != nil && p.holdsElsewhere(run) {
+		return ""
+	}
 	if p.onlyIf != "" {
 		if _, matters := a.firstTrue(run, p.onlyIf); !matters {
 			return ""
@@ -186,12 +196,12 @@ func problemWithoutExpression(demand check.Demand, result check.Result, run *rec
 	if result.Vacuous {
 		return result.Message + ifMeant
 	}
+	if result.Lacks != "" {
+		return "it could not have failed, because the run lacks " + result.Lacks + ifMeant
+	}
 	switch demand := demand.(type) {
 	case *check.AtMost:
 		for _, b := range demand.Bounds {
-			if b.Count > 0 && len(run.keysOf(b.Kind)) == 0 { // a limit of 0 says that the absence is meant
-				return "no " + b.Kind + " ever existed" + ifMeant
-			}
 			if b.Under != "" && len(run.keysOf(b.Under)) == 0 {
 				return "no " + b.Under + " ever existed" + ifMeant
 			}

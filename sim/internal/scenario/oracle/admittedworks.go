@@ -20,6 +20,7 @@ var admittedWorksOracle = Oracle{
 	Name:       "admitted-works",
 	Holds:      "the operator does not keep failing",
 	Fails:      "the object is admitted, but the operator fails for ever:",
+	Premise:    "a custom resource that exists at the end, and is not paused",
 	Describe:   describeFailure,
 	SuitsCron:  true,
 	HasExcuses: true,
@@ -37,6 +38,7 @@ const (
 // endlessFailures returns the errors that the operator keeps logging although nothing is missing in the cluster.
 func (j *judge) endlessFailures() (all []state.Diff, reason run.Reason) {
 	for _, m := range j.specs() {
+		j.hasPremise = true
 		diffs, why := j.endlessFailure(m)
 		all, reason = append(all, diffs...), cmp.Or(reason, why)
 	}

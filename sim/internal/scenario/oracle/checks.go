@@ -28,7 +28,40 @@ const (
 	RetriesBackOff = "retries-back-off"
 	// ComplaintsEnd checks that no status keeps reporting an existing object as missing.
 	ComplaintsEnd = "complaints-end"
+	// DeletionsEnd checks that no object stays terminating.
+	DeletionsEnd = "deletions-end"
+	// OldLeaderStops checks that a replica stops writing when it has lost its Lease.
+	OldLeaderStops = "old-leader-stops"
 )
+
+// keepsMaking begins the name of a check that scheduled work goes on.
+const keepsMaking = "keeps-making-"
+
+// fewestOracles is how many oracles a generated scenario lists at least, if it lists more than the one that has failed.
+const fewestOracles = 5
+
+// HasGeneralChecks reports whether a scenario has the checks with which every generated one begins.
+func HasGeneralChecks(all []check.Check) bool {
+	has := func(name string) bool {
+		return slices.ContainsFunc(all, func(c check.Check) bool { return c.Name == name })
+	}
+	return has(DeletionsEnd) && has(ComplaintsEnd)
+}
+
+// IsGenerated reports whether c, which is among all checks of a generated scenario, is no addition of the user's.
+func IsGenerated(c *check.Check, all []check.Check) bool {
+	if hasNameOfItsOracle(c) {
+		others := slices.DeleteFunc(slices.Clone(all), func(other check.Check) bool { return !hasNameOfItsOracle(&other) })
+		return len(others) >= fewestOracles
+	}
+	names := []string{NoMoreThanNeeded, SameEnd, GrowthEnds, LoopsEnd, FlappingEnds, RetriesBackOff, ComplaintsEnd, DeletionsEnd, OldLeaderStops}
+	return slices.Contains(names, c.Name) || strings.HasPrefix(c.Name, keepsMaking)
+}
+
+func hasNameOfItsOracle(c *check.Check) bool {
+	demand, isOracle := c.Demand.(*check.Oracle)
+	return isOracle && demand.Name == c.Name
+}
 
 // Checks holds the expectations that were derived from a scenario's reference runs (its runs without
 // faults). The zero value yields only the general checks, which apply to any operator.
@@ -68,7 +101,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 		growth = "3m"
 	}
 	all := []map[string]any{
-		{"name": "deletions-end", "deletionsComplete": "2m"},
+		{"name": DeletionsEnd, "deletionsComplete": "2m"},
 		{"name": ComplaintsEnd, "noStaleNotFound": "2m"},
 		{"name": RetriesBackOff, "retriesBackOff": true},
 	}
@@ -107,7 +140,7 @@ func (c *Checks) Expect(timing Timing) []map[string]any {
 	}
 	for _, k := range c.Periodic {
 		all = append(all, map[string]any{
-			"name": "keeps-making-" + strings.ToLower(strings.ReplaceAll(k.Kind, ".", "-")), "keepsCreating": k.Kind, "by": k.By, "every": syntax.ShortDuration(k.Every),
+			"name": keepsMaking + strings.ToLower(strings.ReplaceAll(k.Kind, ".", "-")), "keepsCreating": k.Kind, "by": k.By, "every": syntax.ShortDuration(k.Every),
 		})
 	}
 	if len(c.FinalState) > 0 {

@@ -16,6 +16,7 @@ var cleansUpOracle = Oracle{
 	Name:      CleansUp,
 	Holds:     "no deletion has left anything behind",
 	Fails:     "the deletion is not cleaned up:",
+	Premise:   "the deletion of an object that the scenario has created",
 	SuitsCron: true,
 	suspects:  (*judge).uncleaned,
 	// An operator that creates children again may be in the hot loop that ended the run.
@@ -28,6 +29,7 @@ func (j *judge) uncleaned() (diffs []state.Diff, reason run.Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
+	j.hasPremise = true
 	if diffs = j.recreations(); len(diffs) > 0 {
 		return diffs, ""
 	}

@@ -22,7 +22,7 @@
 // Declare an Oracle in a file that is named after the oracle. Add it to list.go, and add its
 // keyword to scenario/check/oracles.go. Generated histories then include the oracle.
 //
-//   - suspects is the check.
+//   - suspects is the check, and Premise is what a run needs for that check to be able to fail.
 //   - Describe words a difference as a Breach, which gives the finding its title, its ID and its marked line.
 //   - Proposals lists the histories that only this oracle needs. Plan is for those that depend on the results of others:
 //     it gets a Pass, and spawns tasks that try a history, look at the result, try a control and report the evidence.

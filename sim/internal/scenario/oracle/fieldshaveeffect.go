@@ -21,6 +21,7 @@ var fieldsHaveEffectOracle = Oracle{
 	Name:      fieldsHaveEffect,
 	Holds:     "each edit has an effect, and each value lands in its own place",
 	Fails:     "a field does not have its effect:",
+	Premise:   "a custom resource whose spec is edited, or has a list or several values that reach a child",
 	Describe:  describeLostField,
 	SuitsCron: true,
 	Plan:      planFieldEffects,
@@ -83,6 +84,7 @@ func (j *judge) ignoredFields(m *manifest, places []ValuePlace) (all []state.Dif
 	if len(fields) == 0 {
 		return nil, ""
 	}
+	j.hasPremise = true
 	// An operator that is still working, or that backs off, catches up at any edit. So a change of the state proves no
 	// effect, and each life then includes the edit to the values of the other.
 	withEdit := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
@@ -193,6 +195,9 @@ func (j *judge) swappedFields(m *manifest, places []ValuePlace) (all []state.Dif
 	}
 	for a := range leaves {
 		for b := a + 1; b < len(leaves); b++ {
+			if len(landings[a]) > 0 && len(landings[b]) > 0 {
+				j.hasPremise = true
+			}
 			if !landsLike(a, b, a) || !landsLike(b, a, b) || landsLike(a, a, b) || landsLike(b, b, a) {
 				continue
 			}
@@ -211,6 +216,9 @@ func (j *judge) shortenedLists(m *manifest, places []ValuePlace) (all []state.Di
 	for _, list := range listsOf("spec", m.final["spec"], func(spec any) any { return spec }) {
 		last := len(list.items) - 1
 		landed := landedItems(list.field, m.final, places)
+		if len(landed) > 0 {
+			j.hasPremise = true
+		}
 		onlyOneEndLands := slices.Equal(landed, []int{0}) || slices.Equal(landed, []int{last})
 		if !onlyOneEndLands {
 			continue

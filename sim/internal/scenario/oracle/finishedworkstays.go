@@ -13,6 +13,7 @@ var finishedWorkStaysOracle = Oracle{
 	Name:     "finished-work-stays",
 	Holds:    "no finished work has begun again",
 	Fails:    "work that had ended begins again:",
+	Premise:  "the loss of a finished child of a custom resource that has finished or failed",
 	Describe: describeRepeatedWork,
 	Plan:     planFinishedWork,
 	Traits:   Traits{Harm: Drift, NeedsEvidence: true},
@@ -41,6 +42,7 @@ func (j *judge) repeatedWork() (all []state.Diff, _ run.Reason) {
 		again := slices.IndexFunc(j.ledger.Objects, func(o *state.Object) bool {
 			return o.Creator() == state.ByOperator && o.Created() > lost.step && state.RoleOf(o) == state.RoleOf(child)
 		})
+		j.hasPremise = j.hasPremise || owner >= 0
 		if owner >= 0 && again >= 0 {
 			spec, outcome := before.Specs()[owner], "finished"
 			if state.HasFailed(spec) {

@@ -18,6 +18,7 @@ var inputStaysOracle = Oracle{
 	Name:            "input-stays",
 	Holds:           "each false, 0 and empty text of the user has stayed",
 	Fails:           "a value that the user wrote is taken for a missing one:",
+	Premise:         "a custom resource whose spec has an explicit false or 0, or an empty text that its schema gives a meaning",
 	HasExcuses:      true,
 	Describe:        describeLostInput,
 	SuitsCron:       true,
@@ -34,11 +35,19 @@ const (
 
 // lostZeros returns what the user's objects have lost at the end of the run.
 func (j *judge) lostZeros() ([]state.Diff, run.Reason) {
+	j.hasPremise = slices.ContainsFunc(j.history.live(), j.hasZero)
 	meant, unclear := j.lostInput(j.end)
 	if len(meant) == 0 && len(unclear) > 0 {
 		return unclear, MayBeDefault
 	}
 	return meant, ""
+}
+
+// hasZero reports whether a manifest has a value that lostInput examines.
+func (j *judge) hasZero(m *manifest) bool {
+	o := j.end.Objects[m.ref]
+	isExamined := func(z zero) bool { return z.value != "" || z.isMeant(j.schemaOf(m.final)) }
+	return o != nil && o.IsSpec() && slices.ContainsFunc(zerosOf(nil, m.final["spec"]), isExamined)
 }
 
 // lostInput returns the explicit zero values of the user's manifests that have another value in a state. A Go field

@@ -33,6 +33,7 @@ type judge struct {
 	switchedOff func() *switchControl // the control runs for the switches that pause or keep; nil if there is no switch
 	wrote       []string              // the writes of a restart, for the message
 	correction  *run.Probe            // the restart that made those writes
+	hasPremise  bool                  // the run has the Premise of the oracle whose turn it is
 }
 
 // Evaluate holds a run against the oracles among its checks.
@@ -44,6 +45,7 @@ func Evaluate(c *Hearing) (v Judgement) {
 			continue
 		}
 		j.wrote, j.correction = nil, nil
+		j.hasPremise = false
 		var diffs []state.Diff
 		reason := Unfinished
 		if !c.Broken && !j.isDown() {
@@ -69,6 +71,8 @@ func Evaluate(c *Hearing) (v Judgement) {
 				})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
+			} else {
+				r = r.Needs(o.Premise, j.hasPremise)
 			}
 			if r.OK && len(diffs) > 0 {
 				hidden := &run.OracleFailure{Check: listed.Name, Oracle: o.Name, Differences: state.Ranked(diffs)}

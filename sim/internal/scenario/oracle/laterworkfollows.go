@@ -21,6 +21,7 @@ var laterWorkFollowsOracle = Oracle{
 	Name:       "later-work-follows",
 	Holds:      "later Jobs and existing claims follow the spec",
 	Fails:      "later Jobs or existing claims do not follow the spec:",
+	Premise:    "an edit or a disturbance of a custom resource that has Jobs or claims",
 	Describe:   describeLaterWork,
 	SuitsCron:  true,
 	HasExcuses: true,
@@ -40,6 +41,8 @@ func (j *judge) laterWork() ([]state.Diff, run.Reason) {
 	if len(j.specs()) == 0 || j.history.incomparable() != "" || !j.history.differs {
 		return nil, ""
 	}
+	isClaim := func(o *state.Object) bool { return o.Ref.Kind == "PersistentVolumeClaim" }
+	j.hasPremise = len(jobsOf(j.ledger)) > 0 || slices.ContainsFunc(j.ledger.Objects, isClaim)
 	if diffs, reason := j.endedSchedules(); len(diffs) > 0 || reason != "" {
 		return diffs, reason
 	}

@@ -19,6 +19,7 @@ var leavesOthersAloneOracle = Oracle{
 	Name:      "leaves-others-alone",
 	Holds:     "each object ends as it would alone",
 	Fails:     "the operator does not leave other objects alone:",
+	Premise:   "an unedited custom resource beside another of its kind, or a write of the controller to an object of another client",
 	Describe:  describeDisturbance,
 	SuitsCron: true,
 	Proposals: historiesWithPeers,
@@ -69,6 +70,7 @@ func (j *judge) disturbances() (all []state.Diff, reason run.Reason) {
 			reason = EditedInput
 			continue
 		}
+		j.hasPremise = true
 		diffs, why := (&company{j, m, peers}).harm()
 		if all = append(all, j.unclaimed(diffs)...); why != "" {
 			reason = why
@@ -347,6 +349,10 @@ func (j *judge) takeovers() (all []state.Diff) {
 	for _, o := range j.end.Sorted() {
 		if o.Creator() == state.ByOperator {
 			continue
+		}
+		isByOperator := func(r *state.ObjectVersion) bool { return r.By == state.ByOperator }
+		if !o.IsSpec() && slices.ContainsFunc(o.Revisions, isByOperator) {
+			j.hasPremise = true
 		}
 		i := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool {
 			return r.By == state.ByOperator && r.Step > j.ledger.FirstUser && appliesAll(r) != ""

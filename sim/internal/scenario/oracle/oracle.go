@@ -24,6 +24,9 @@ type Oracle struct {
 	Name string
 	// Holds is the message if nothing is found, and Fails the first line of the message otherwise.
 	Holds, Fails string
+	// Premise is a noun phrase for what a run needs for the oracle to be able to fail. suspects sets judge.hasPremise when it
+	// finds that in the run.
+	Premise string
 	// SuitsCron is true if the oracle also applies to a sample with a cron schedule, whose children come and go.
 	SuitsCron bool
 	// HasExcuses is true if the oracle may find differences together with an Excuse.

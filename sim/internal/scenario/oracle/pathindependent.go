@@ -13,12 +13,14 @@ var pathIndependentOracle = Oracle{
 	Name:       PathIndependent,
 	Holds:      "the end state does not depend on the way to it",
 	Fails:      "the end state differs from that of creating the same objects afresh:",
+	Premise:    "an edit, a deletion or a disturbance that the reference run leaves out",
 	HasExcuses: true,
 	suspects:   (*judge).pathDependence,
 }
 
 func (j *judge) pathDependence() ([]state.Diff, run.Reason) {
 	fresh := j.fresh()
+	j.hasPremise = fresh.reference != nil
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	if len(diffs) == 0 {
 		return nil, cmp.Or(reason, fresh.reason)

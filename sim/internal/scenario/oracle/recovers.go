@@ -12,6 +12,7 @@ var recoversOracle = Oracle{
 	Name:     Recovers,
 	Holds:    "no bad spec has left a trace",
 	Fails:    "the spec was corrected, but the object does not end like one that was always good:",
+	Premise:  "a spec that does not work, and is then corrected",
 	suspects: (*judge).unrecovered,
 }
 
@@ -20,10 +21,12 @@ func (j *judge) unrecovered() ([]state.Diff, run.Reason) {
 		return nil, ""
 	}
 	fresh := j.fresh()
+	isCompared := fresh.reference != nil && !fresh.reference.broken
+	j.hasPremise = isCompared && j.wasBad(fresh.reference)
 	if len(fresh.diffs) == 0 {
 		return nil, fresh.reason
 	}
-	if !j.wasBad(fresh.reference) {
+	if !j.hasPremise {
 		return nil, ""
 	}
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))

@@ -17,6 +17,7 @@ var referencedValuesArriveOracle = Oracle{
 	Name:      "referenced-values-arrive",
 	Holds:     "each child that takes the values of a referenced object takes all its lists",
 	Fails:     "a value of a referenced object does not reach a child:",
+	Premise:   "a custom resource that refers to another, in a timeline without edits or disturbances",
 	Describe:  describeDroppedList,
 	SuitsCron: true,
 	Plan:      planReferencedValues,
@@ -42,6 +43,7 @@ func (j *judge) droppedLists() (all []state.Diff, _ run.Reason) {
 		if i < 0 {
 			continue
 		}
+		j.hasPremise = true
 		t := tracing{judge: j, source: referenced, places: places(), known: jsonobj.Format(specs[i].final)}
 		all = append(all, t.dropsIn("spec", referenced.final["spec"])...)
 	}

@@ -14,6 +14,7 @@ var repairsOracle = Oracle{
 	Name:     Repairs,
 	Holds:    "nothing that was damaged stays so",
 	Fails:    "the earlier state does not come back:",
+	Premise:  "an event that deletes or edits a child, or that takes away a pod or a node",
 	Traits:   Traits{IfRestartHeals: "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."},
 	suspects: (*judge).unrepaired,
 }
@@ -23,6 +24,7 @@ func (j *judge) unrepaired() ([]state.Diff, run.Reason) {
 	if len(h.disturbances) == 0 {
 		return nil, ""
 	}
+	j.hasPremise = true
 	fresh := j.fresh()
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	if len(h.edits)+len(h.deletions) > 0 { // an edit or a deletion may have caused the differences in other objects

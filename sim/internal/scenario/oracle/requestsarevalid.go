@@ -15,6 +15,7 @@ var requestsAreValidOracle = Oracle{
 	Name:      "requests-are-valid",
 	Holds:     "the API server has rejected no request of the operator as invalid",
 	Fails:     "the operator sends a request that is invalid whatever the spec is:",
+	Premise:   "a write request of the controller, in a scenario without faults",
 	Describe:  describeInvalidRequest,
 	SuitsCron: true,
 	Traits:    Traits{Harm: Minor, Fix: UnknownFix},
@@ -33,7 +34,11 @@ func (j *judge) invalidRequests() (all []state.Diff, _ run.Reason) {
 		if state.IsUserAction(step) {
 			clear(seen)
 		}
-		if len(step.Invalid) == 0 || j.Faulted || j.ledger.ActorOf(step.Point.Process) != state.ByOperator || seen[step.Point.Name()] {
+		if j.Faulted || j.ledger.ActorOf(step.Point.Process) != state.ByOperator {
+			continue
+		}
+		j.hasPremise = j.hasPremise || engine.IsWrite(step.Point.Verb)
+		if len(step.Invalid) == 0 || seen[step.Point.Name()] {
 			continue
 		}
 		seen[step.Point.Name()] = true // the last retry of a run is followed by no error, although nothing is overcome

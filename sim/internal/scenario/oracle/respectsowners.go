@@ -13,6 +13,7 @@ var respectsOwnersOracle = Oracle{
 	Name:      "respects-owners",
 	Holds:     "the operator has taken nothing from another controller",
 	Fails:     "the operator takes what belongs to another controller:",
+	Premise:   "an object whose controller is named another-owner, or that has the finalizer example.com/another-controller",
 	Describe:  describeTaken,
 	SuitsCron: true,
 	Plan:      planOtherOwners,
@@ -35,6 +36,9 @@ func (j *judge) takenFromOthers() (all []state.Diff, _ run.Reason) {
 		return slices.Contains(jsonobj.Texts(jsonobj.Field(r.Content, "metadata", "finalizers")), action.ForeignFinalizer)
 	}
 	for _, o := range j.ledger.Objects {
+		if isOthers(o.Revisions[0]) || slices.ContainsFunc(o.Revisions, isHeld) {
+			j.hasPremise = true
+		}
 		loses := func(has func(*state.ObjectVersion) bool) bool {
 			i := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool { return !has(r) })
 			return i > 0 && o.Revisions[i].By == state.ByOperator

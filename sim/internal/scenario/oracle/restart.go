@@ -13,6 +13,7 @@ var restartChangesNothingOracle = Oracle{
 	Name:     RestartChangesNothing,
 	Holds:    "a restart changes nothing",
 	Fails:    "the controller had work left that only a restart made it do:",
+	Premise:  "a controller to restart",
 	suspects: (*judge).missedWork,
 	// The state before the restart is the outdated one, so the message must not call it expected.
 	describeLine: state.DescribeChange,
@@ -30,6 +31,7 @@ func (j *judge) missedWork() ([]state.Diff, run.Reason) {
 	if probe == nil {
 		return nil, Unfinished
 	}
+	j.hasPremise = len(j.Scenario.Controllers) > 0
 	diffs, reason := j.changedByRestart(probe, 0)
 	if at := j.beforeTimeout(); len(diffs) == 0 && at > 0 {
 		if probe = j.Again(Repeat{End: at, Probe: true}).Probe; probe != nil {

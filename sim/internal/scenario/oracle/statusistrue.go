@@ -16,6 +16,7 @@ var statusIsTrueOracle = Oracle{
 	Name:       "status-is-true",
 	Holds:      "each status agrees with the cluster",
 	Fails:      "the status is not true:",
+	Premise:    "a custom resource whose status the controller writes",
 	Describe:   describeStatus,
 	SuitsCron:  true,
 	HasExcuses: true,
@@ -44,6 +45,7 @@ const (
 func (j *judge) untrueStatuses() ([]state.Diff, run.Reason) {
 	var twice []state.Diff
 	for _, o := range reporting(j.end) {
+		j.hasPremise = true
 		twice = append(twice, repeatedConditions(o)...)
 	}
 	switch {

@@ -15,6 +15,7 @@ var ticksGiveWorkOracle = Oracle{
 	Name:      "ticks-give-work",
 	Holds:     "each schedule gives work",
 	Fails:     "a schedule gives no work, and the status does not say why:",
+	Premise:   "an edit of only numbers in a spec with a cron schedule",
 	Describe:  describeIdleSchedule,
 	SuitsCron: true,
 	Plan:      planTicks,
@@ -34,6 +35,7 @@ func (j *judge) idleSchedules() (all []state.Diff, _ run.Reason) {
 		if !state.HasSchedule(m.final) || len(edited) == 0 || slices.ContainsFunc(edited, func(l leaf) bool { return !isNumber(l) }) {
 			continue
 		}
+		j.hasPremise = true
 		since := j.Trace.Steps[m.edits[0]].At + state.Transient
 		if len(workSince(j.ledger, since)) > 0 {
 			continue

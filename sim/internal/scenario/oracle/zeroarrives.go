@@ -15,6 +15,7 @@ var zeroArrivesOracle = Oracle{
 	Name:      "zero-arrives",
 	Holds:     "each explicit 0 reaches the child that other numbers reach",
 	Fails:     "an explicit 0 is taken for a missing value:",
+	Premise:   "an explicit 0 in a field of a spec whose other numbers reach a child",
 	Describe:  describeDefaultedZero,
 	SuitsCron: true,
 	Plan:      planZeroArrival,
@@ -36,6 +37,7 @@ func (j *judge) defaultedZeros() (all []state.Diff, _ run.Reason) {
 				continue
 			}
 			for _, p := range j.placesOfNumber(m, z) {
+				j.hasPremise = true
 				if o := j.end.Objects[p.Object]; o != nil {
 					if found := o.Last().Fields().Leaves[p.Field]; found != nil && fmt.Sprint(found) != "0" && isNumber(found) {
 						all = append(all, breach(o, p.Field, defaultedZero, z.field(), found))

@@ -157,8 +157,8 @@ func runOnce(t *testing.T, loaded *compiled, variant string, o Options) *outcome
 		r.Trace = &engine.Trace{}
 	case report.Aborted:
 		r.Status, r.Detail, r.Trace = run.Aborted, report.Hung, &engine.Trace{}
-	case w != nil && w.stubs.BrokenFake() != "": // any verdict would be about the fake
-		r.Status, r.Detail, r.Trace = run.Hung, w.stubs.BrokenFake(), &engine.Trace{}
+	case w != nil && w.refusal() != "":
+		r.Status, r.Detail, r.Trace = run.Hung, w.refusal(), &engine.Trace{}
 	case report.Hung != "":
 		r.Status, r.Detail, r.Trace = run.Hung, report.Hung, &engine.Trace{}
 	default:

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
@@ -27,6 +28,7 @@ type timeline struct {
 	last     time.Duration   // the time of the last event
 	planned  []time.Duration // the times for which events have been scheduled
 	delays   []informerDelay
+	whens    map[int]*expr.ProgramTracker // the conditions of the waiting events
 	// queued holds, for each object, a rejected event that will be retried and the events waiting
 	// behind it.
 	queued map[engine.Ref][]int
@@ -47,7 +49,7 @@ func joinProblems(problems []problem) string {
 }
 
 func newTimeline(w *SimulatedCluster) *timeline {
-	s := &timeline{world: w, tried: make([]bool, len(w.Scenario.Timeline)), queued: map[engine.Ref][]int{}}
+	s := &timeline{world: w, tried: make([]bool, len(w.Scenario.Timeline)), queued: map[engine.Ref][]int{}, whens: map[int]*expr.ProgramTracker{}}
 	for _, c := range w.Scenario.Informers {
 		s.delays = append(s.delays, informerDelay{InformerClock: c})
 	}
@@ -66,6 +68,7 @@ func (s *timeline) start() {
 			s.schedule(i, *ev.At)
 		case ev.When != nil:
 			s.waiting = append(s.waiting, i)
+			s.whens[i] = s.world.compiled.whens[i].Track(s.world)
 		}
 	}
 	s.checkConditions(nil)
@@ -158,7 +161,8 @@ func (s *timeline) checkConditions(changes []engine.Change) {
 		if changes != nil && !slices.ContainsFunc(changes, func(c engine.Change) bool { return p.Reads(c.Ref.Kind, c.Ref.Key()) }) {
 			return false
 		}
-		if ok, err := p.Eval(s.world); err != nil || !ok {
+		s.whens[i].Observe(changes)
+		if ok, err := s.whens[i].Eval(); err != nil || !ok {
 			return false
 		}
 		s.schedule(i, s.world.Engine.Elapsed()+s.world.Scenario.Timeline[i].After)

@@ -11,8 +11,8 @@ import (
 )
 
 // Review says which checks and stubs a run has exercised: see checklint.Analysis.Review.
-func Review(r *run.Result, generated bool) checklint.Review {
-	return compiledOf(r.Scenario).sim.lint.Review(r, generated)
+func Review(r *run.Result, authorship checklint.Authorship) checklint.Review {
+	return compiledOf(r.Scenario).sim.lint.Review(r, authorship)
 }
 
 // CheckExpressions returns the parts of the scenarios' expressions that the schemas rule out, as scenario.Errors. A scenario

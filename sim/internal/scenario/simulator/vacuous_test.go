@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
@@ -90,9 +91,13 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `notAtEnd: 'rack("elsewhere/another").spec.ready'`, warning: `never existed (the run had default/top)`},
 		{check: `always: 'pods().all(p, secret("default/" + p.metadata.name) == null)'`, warning: `never existed`},
 		{check: `always: 'jobs().all(j, j.status.failed == 0)'`, warning: `jobs() was always empty`},
-		{check: `always: 'pods().filter(p, p.metadata.labels.app == "shop").all(p, false)'`, warning: `== "shop") was always empty`},
+		{check: `always: 'pods().filter(p, p.status.phase == "Failed").all(p, false)'`, warning: `== "Failed") was always empty`},
+		{check: `never: 'pods().exists(p, p.metadata.labels.app == "shop" && p.status.phase == "Failed")'`, warning: `app was never "shop" (the run had web)`},
+		{check: `always: 'pods().all(p, !(p.metadata.?labels[?"app"].orValue("") in ["shop"]))'`, warning: `was never "shop"`},
+		{check: `never: 'pods().exists(p, p.metadata.name == "shop" && p.status.phase == "Failed")'`, warning: `p.metadata.name was never "shop"`},
+		{check: `never: 'pods().exists(p, "broken" in p.metadata.labels)'`, warning: `never had the key "broken"`},
 		{check: `never: 'pod("default/web").spec.initContainers.exists(c, true)'`, warning: `initContainers was always empty`},
-		{check: `eventually: '!pods().exists(p, p.metadata.name == "shop")', of: 5s, within: 5s`, warning: `was never true`},
+		{check: `eventually: '!pods().exists(p, p.status.phase == "Failed")', of: 5s, within: 5s`, warning: `was never true`},
 		{check: `eventually: 'configmap("default/brief") == null', within: 5s`, warning: `it passed at 0s, when configmap("default/brief") did not exist yet`},
 		{check: `eventually: 'racks().all(r, false)', within: 5s`, warning: `racks() was still empty`},
 		{check: `eventually: 'pod("default/web") != null', within: 5s`, warning: `true before the run began`},
@@ -110,9 +115,16 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `never: 'RACK.spec.conditions[1].status == "False"'`, warning: `conditions[1] was never set`},
 		{check: `never: 'pod("default/web").spec.os.name != "linux"'`, warning: `spec.os was never set`},
 		{check: `notAtEnd: 'rack("production/top").spec.ready'`, warning: `(did you mean "default/top"?)`},
-		{check: `eventually: 'pods().filter(p, p.metadata.name == "shop").size() == 0', of: 5s, within: 5s`, warning: `was always empty`},
+		{check: `eventually: 'pods().filter(p, p.status.phase == "Failed").size() == 0', of: 5s, within: 5s`, warning: `was always empty`},
 		{check: `always: true`, warning: `reads no object`},
-		{check: `atMost: [{count: 1, kind: Job, under: Rack}]`, warning: `no Job ever existed`},
+		{check: `atMost: [{count: 1, kind: Job, under: Rack}]`, warning: `lacks an object of kind Job with an owner of kind Rack`},
+		{check: `atMost: [{count: 1, kind: Pod, under: Rack}]`, warning: `lacks an object of kind Pod with an owner of kind Rack`},
+		{check: `atMost: [{count: 0, kind: Pod, under: Job}]`, warning: `no Job ever existed`},
+		{check: `repairs: true`, warning: `could not have failed, because the run lacks an event that deletes or edits a child`},
+		{check: `noStaleNotFound: 5s`, warning: `lacks a condition that reports an object as not found`},
+		{check: `retriesBackOff: true`, warning: `lacks a reconcile that fails`},
+		{check: `maxRecreations: 1`, warning: `lacks an object that a process creates`},
+		{check: `maxRejections: 1`, warning: `lacks a write request`},
 		{check: `rate: {kind: Pod, object: default/wep, atMost: 0, per: 1s}`, warning: `(did you mean "default/web"?)`},
 
 		// Sound checks, of which CEL's type checker would reject several.
@@ -120,6 +132,12 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `never: 'secret("default/a").type == "b"', allowAbsent: true`},
 		{check: `eventually: 'secret("default/a") == null', within: 5s, allowAbsent: true`},
 		{check: `never: 'dyn(RACK.spec.phase) == "Shut"'`},
+		{check: `never: 'pods().exists(p, p.metadata.labels.app == "shop")', allowAbsent: true`},
+		{check: `never: 'pods().exists(p, p.metadata.labels.app == "web" && p.status.phase == "Failed")'`},
+		{check: `never: 'pod("default/web") != null && RACK.metadata.?labels.orValue({"app": ""}).app == "web"'`},
+		{check: `repairs: true, allowAbsent: true`},
+		{check: `cleansUp: true`},
+		{check: `deletionsComplete: 5s`},
 		{check: `never: 'pods().exists(p, has(p.spec.os) && p.spec.os.name != "linux" || p.spec.?affinity.nodeAffinity.hasValue())'`},
 		{check: `always: 'pods().filter(p, p.status.phase == "Failed").size() == 0'`},
 		{check: `eventually: 'RACK != null && !pods().exists(p, p.status.phase == "Failed")', within: 5s`},
@@ -143,7 +161,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 			}
 			s := scenarios[0]
 			r, again := sim.Run(t, s, s.Variants()[0], sim.Options{}), sim.Run(t, s, s.Variants()[0], sim.Options{})
-			if diff := cmp.Diff(r.Checks, again.Checks) + cmp.Diff(simulator.Review(r, false), simulator.Review(again, false)); diff != "" {
+			if diff := cmp.Diff(r.Checks, again.Checks) + cmp.Diff(simulator.Review(r, checklint.Authored), simulator.Review(again, checklint.Authored)); diff != "" {
 				t.Errorf("two runs differ:\n%s", diff)
 			}
 			if mistake := messageOf(r, check.ExpressionsFitSchemas); r.Red() != (tc.mistake != "") || !strings.Contains(mistake, tc.mistake) {
@@ -152,7 +170,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 			if err := simulator.CheckExpressions(s); (err != nil) != (tc.mistake != "") || err != nil && !strings.Contains(err.Error(), "rack.yaml:19:") {
 				t.Errorf("without a run, got %v, want the mistake %q at line 19", err, tc.mistake)
 			}
-			if got := simulator.Review(r, false).Warnings; (got != nil) != (tc.warning != "") || got != nil && !strings.Contains(got[0].Message, tc.warning) {
+			if got := simulator.Review(r, checklint.Authored).Warnings; (got != nil) != (tc.warning != "") || got != nil && !strings.Contains(got[0].Message, tc.warning) {
 				t.Errorf("got the warnings %v, want %q", got, tc.warning)
 			}
 		})
@@ -180,11 +198,11 @@ expect: [{name: c, settles: 5s}]
 		do(0, "GET", "http://cloud.example/v2/disks", "")
 		do(0, "GET", "http://db.example/ready", "")
 	})
-	if got := simulator.Review(r, true).Warnings; got != nil {
+	if got := simulator.Review(r, checklint.Generated).Warnings; got != nil {
 		t.Errorf("want no warning about the stubs of a generated scenario, got %v", got)
 	}
 	var got []string
-	for _, w := range simulator.Review(r, false).Warnings {
+	for _, w := range simulator.Review(r, checklint.Authored).Warnings {
 		problem, _, _ := strings.Cut(strings.TrimPrefix(w.Message, "nothing used the "), ";")
 		got = append(got, problem)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/controllers"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -43,6 +44,8 @@ type SimulatedCluster struct {
 	modes   map[string]agent.Mode // the modes that restarts have set, by process
 	ending  ending
 	skipper *polling.Skipper // nil unless polls are skipped
+
+	podLimit *controllers.PodLimit
 }
 
 // engineClock gives the API server the engine's clock. The indirection is needed because the server
@@ -94,7 +97,10 @@ func NewWorld(s *run.LoadedScenario, variant string, start time.Time, o Options)
 		return nil, fmt.Errorf("%s: %w", loaded.Metadata.Name, err)
 	}
 	w.stubs.SetNodes(w.cluster)
+	w.podLimit = controllers.NewPodLimit(loaded.activeFakes)
+	w.podLimit.Observe("the scenario", w.Engine.Trace().Given)
 	w.monitor = loaded.spec.Monitor(variant, w)
+	w.monitor.Controllers(w.controllers())
 	w.timeline = newTimeline(w)
 	w.called = newCalledSystems(loaded.Timeline)
 	for _, c := range loaded.Controllers {
@@ -110,13 +116,21 @@ func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []protocol.Arriv
 	w.noteCalls(arrivals)
 	w.stubs.CloseDisconnected()
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
-	if w.stubs.BrokenFake() != "" {
+	if w.refusal() != "" {
 		return protocol.Turn{Done: true}
 	}
 	if turn.Done && w.proceed() {
 		return w.Engine.Quiesced(now, nil)
 	}
 	return turn
+}
+
+// refusal returns why the simulation cannot go on, or "". Any verdict would be about the simulation.
+func (w *SimulatedCluster) refusal() string {
+	if w.ending.options.live { // no verdict is due, and the clients can scale down again
+		return w.stubs.BrokenFake()
+	}
+	return cmp.Or(w.stubs.BrokenFake(), w.podLimit.Excess())
 }
 
 // Connect implements protocol.Caller.
@@ -229,6 +243,7 @@ func (w *SimulatedCluster) local(system, op string) bool {
 
 // observe is called after every step.
 func (w *SimulatedCluster) observe(step *engine.Step) {
+	w.podLimit.Observe(step.Point.Process, step.Changes)
 	if w.skipper != nil {
 		w.skipper.Observe(step)
 	}

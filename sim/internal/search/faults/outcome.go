@@ -49,6 +49,8 @@ type Reach struct {
 	States []string // the phases that objects reached, such as "Pod Running"
 	Judged []string // the checks that were evaluated
 	Blocks []uint64 `json:",omitempty"` // the blocks of statements that ran
+	// Supplied names the checks whose premise this run has, and the run without faults lacks. Earlier runs may have had it too.
+	Supplied []string `json:",omitempty"`
 }
 
 // shows reports whether the run, which has a shrunk schedule, still fails for cause c. If c names a
@@ -90,6 +92,9 @@ func (p *Player) reach(r *run.Result) Reach {
 	for _, c := range r.Checks {
 		if !c.Vacuous {
 			fresh(&reach.Judged, "c", c.Name)
+		}
+		if !c.Vacuous && c.Lacks == "" && slices.Contains(p.reference.untested, c.Name) {
+			reach.Supplied = append(reach.Supplied, c.Name)
 		}
 	}
 	for _, id := range r.Blocks {

@@ -92,6 +92,8 @@ type Player struct {
 type referenceRun struct {
 	// selected holds the points that the patterns of the scenario's own faults have selected, in any order.
 	selected []string
+	// untested names the checks whose premise the run lacks. A fault may supply it.
+	untested []string
 
 	faults   fault.Schedule
 	outcome  *ScheduleOutcome
@@ -146,6 +148,11 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 		w.index[st.Point.String()] = i
 		if st.Point.Process == engine.User {
 			w.lastUser = st.At
+		}
+	}
+	for _, c := range r.Checks {
+		if c.Lacks != "" {
+			w.untested = append(w.untested, c.Name)
 		}
 	}
 	for g := range p.ground(r) {

@@ -312,7 +312,12 @@ func (s *Search) record(number int, schedule fault.Schedule, o *ScheduleOutcome)
 		s.o.Ran(o.Reach.Blocks)
 	}
 	c := &r.Coverage
-	if len(schedule) > 0 {
+	supplied := len(c.Supplied)
+	if len(o.Reach.Supplied) > 0 {
+		c.Supplied = union(c.Supplied, o.Reach.Supplied)
+	}
+	isFirstToSupply := len(c.Supplied) > supplied // the verdict of the next search needs such a schedule again
+	if len(schedule) > 0 && !isFirstToSupply {
 		remembered{s.o.Memory}.note(schedule, o, c.Judged)
 	}
 	c.Decisions, c.Rules = union(c.Decisions, o.Reach.Points), union(c.Rules, o.Reach.Rules)

@@ -65,7 +65,11 @@ func (r *SessionResult) requirePlainRun(start *Seed, plain plainRun, reports []*
 	case plain.failure != "":
 		r.object(name, verdict.Failed, plain.failure)
 	default:
-		r.RequireTested(replay.Untested(*plain.replayed, failedChecks(reports)...))
+		canFail := failedChecks(reports)
+		for _, report := range reports {
+			canFail = append(canFail, report.Coverage.Supplied...)
+		}
+		r.RequireTested(replay.Untested(*plain.replayed, canFail...))
 	}
 }
 

@@ -20,7 +20,13 @@ func Review(replayed similar.ScenarioReplay) checklint.Review {
 	r := replayed.Run
 	origin, _ := generated.AuthorOf(r.Scenario.Pos.File) // a built-in scenario has no file
 	isAuthored := origin != generated.Generated && !ids.IsSaved(r.Scenario.Metadata.Name)
-	review := simulator.Review(r, !isAuthored || origin == generated.Edited)
+	authorship := checklint.Authored
+	if !isAuthored {
+		authorship = checklint.Generated
+	} else if origin == generated.Edited {
+		authorship = checklint.Edited
+	}
+	review := simulator.Review(r, authorship)
 	ignored := simulator.IgnoredInputs(r, isAuthored)
 	if c := uncomparedCheck(r); c != nil {
 		review.Add(c.Pos, fmt.Sprintf("check %q: its oracle had nothing to compare, so the finding was not tested; if that is meant, add allowAbsent: true to the check", c.Name))

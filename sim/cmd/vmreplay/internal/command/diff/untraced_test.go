@@ -31,7 +31,7 @@ func TestAnUntracedCheckProvesNothing(t *testing.T) {
 			t.Errorf("%s: want %s, got %s", name, c.want, got)
 		}
 	}
-	if review := new(checklint.Analysis).Review(lacking, true); len(review.Warnings) != 1 {
+	if review := new(checklint.Analysis).Review(lacking, checklint.Generated); len(review.Warnings) != 1 {
 		t.Errorf("want one warning, even in a generated scenario, got %+v", review)
 	}
 }

@@ -6,4 +6,4 @@ given:
   objects: [{apiVersion: v1, kind: Namespace, metadata: {name: widgets}}]
 controllers: [{name: operator, type: tree}]
 until: 10s
-expect: [{name: backs-off, retriesBackOff: true}]
+expect: [{name: backs-off, retriesBackOff: true, allowAbsent: true}]

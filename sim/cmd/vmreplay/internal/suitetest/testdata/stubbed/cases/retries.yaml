@@ -3,4 +3,4 @@ kind: Scenario
 metadata: {name: retries}
 given: {operator: Widget}
 until: 10s
-expect: [{name: backs-off, retriesBackOff: true}]
+expect: [{name: backs-off, retriesBackOff: true, allowAbsent: true}]
