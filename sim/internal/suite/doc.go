@@ -14,7 +14,7 @@
 //   - host takes the place of a test binary that go test starts.
 //   - execute runs that binary against simulated clusters.
 //   - testbinary runs inside the binary. Its subfolder naming gives operations their points, here and on real envtest.
-//   - startdate chooses the start of its clock.
+//   - startdate chooses the start of its clock, and realclock checks whether that clock has decided a verdict.
 //   - datarace reads the reports of Go's race detector, and samples what the binary spends its time on.
 //
 // Searching:

@@ -45,6 +45,7 @@ type Invocation struct {
 	Env            []string
 	Stdout, Stderr io.Writer
 	Timing         Slowness
+	Computing      wire.ComputingMode
 	// HasWorkingCluster replaces Fakes with all components of a working cluster.
 	HasWorkingCluster bool
 	// InputLog, if set, names a new file for the variables and files that the binary reads.

@@ -11,7 +11,8 @@ import (
 )
 
 // A TestLack is what the simulation has refused a test, and go test might not have. Such a test has no verdict unless it passes.
-// Nor does a pass count if the machine listens at a refused address, because the test has then taken another path than under go test.
+// Nor does a pass count if the machine listens at a refused address, because the test has then taken another path than under go test,
+// or if a control run on a real clock does not confirm it.
 type TestLack struct {
 	// Test is the zero value for what runs outside the tests, such as TestMain.
 	Test      wire.Test
@@ -20,23 +21,25 @@ type TestLack struct {
 	Remarks   []wire.Remark
 }
 
-// lacks completes the words "after vmreplay has refused" for each kind of remark that is a lack. A * stands for the subjects.
+// lacks completes the words "after vmreplay has" for each kind of remark that is a lack. A * stands for the subjects.
 var lacks = []struct {
 	kind wire.RemarkKind
 	text string
 }{
-	{wire.DirectEtcd, "a connection to envtest's etcd, which the simulation lacks"},
-	{wire.HiddenListener, "to reach *, where this machine listens, because a simulated suite and its programs have no network"},
-	{wire.NoNetwork, "to reach *, because a simulated suite has no network"},
-	{wire.ForeignAddress, "to listen on *, because a simulated suite lacks the addresses of your machine"},
-	{wire.SharedPort, "to listen on *, because only loopback addresses can share a port in a simulated suite"},
-	{wire.PortTaken, "started programs the suite's port *"},
-	{wire.NoDescriptor, "*, because a simulated socket has no descriptor"},
-	{wire.LastingOrphan, "to wait any longer for *, which a started program has left running"},
-	{wire.EarlyClock, "a certificate that is valid from *, because the suite's clock is earlier"},
-	{wire.ProgramClock, "* the suite's clock, and the test passes if that clock starts at the real time"},
-	{wire.ProgramPort, "to reach *, where a started program may listen, because that needs namespaces, the address 127.0.0.1 and a program that still runs"},
-	{wire.ConnType, "a connection of the type *, because a simulated one has its own type, with the methods CloseRead and CloseWrite"},
+	{wire.DirectEtcd, "refused a connection to envtest's etcd, which the simulation lacks"},
+	{wire.HiddenListener, "refused to reach *, where this machine listens, because a simulated suite and its programs have no network"},
+	{wire.NoNetwork, "refused to reach *, because a simulated suite has no network"},
+	{wire.ForeignAddress, "refused to listen on *, because a simulated suite lacks the addresses of your machine"},
+	{wire.SharedPort, "refused to listen on *, because only loopback addresses can share a port in a simulated suite"},
+	{wire.PortTaken, "refused started programs the suite's port *"},
+	{wire.NoDescriptor, "refused *, because a simulated socket has no descriptor"},
+	{wire.LastingOrphan, "refused to wait any longer for *, which a started program has left running"},
+	{wire.EarlyClock, "refused a certificate that is valid from *, because the suite's clock is earlier"},
+	{wire.ProgramPort, "refused to reach *, where a started program may listen, because that needs namespaces, the address 127.0.0.1 and a program that still runs"},
+	{wire.ConnType, "refused a connection of the type *, because a simulated one has its own type, with the methods CloseRead and CloseWrite"},
+	{wire.DateDecides, "started its clock at midnight, and the result is the opposite at the present time of day"},
+	{wire.ComputingDecides, "let its computing take no time, and the result is the opposite if computing takes time"},
+	{wire.ComputingUnchecked, "let its computing take no time, and no control run could repeat it on a real clock"},
 }
 
 func isLack(r wire.Remark) bool {
@@ -67,7 +70,7 @@ func (r *SuiteResult) SkipsForLack() (tests []wire.Test) {
 	return tests
 }
 
-// PassesForLack returns the tests that have passed after they were refused a listener of this machine.
+// PassesForLack returns the tests whose passes do not count.
 func (r *SuiteResult) PassesForLack() (tests []wire.Test) {
 	for _, l := range r.Lacks {
 		if l.HasPassed {
@@ -135,7 +138,7 @@ func (r *SuiteResult) LackOf(test wire.Test) string {
 		if l.kind == wire.NoNetwork {
 			named = Unreachable(remarks)
 		}
-		return "vmreplay has refused " + strings.Replace(l.text, "*", named, 1)
+		return "vmreplay has " + strings.Replace(l.text, "*", named, 1)
 	}
 	if missing := r.MissingToPass(); missing != nil {
 		return "vmreplay has built the suite without " + missing.Names()
@@ -148,7 +151,7 @@ func (r *SuiteResult) RemedyFor(test wire.Test, noCluster bool) string {
 	if r.lacksOf(test) == nil {
 		return capability.Remedy
 	}
-	needsMoreThanDate := slices.ContainsFunc(r.lacksOf(test), func(r wire.Remark) bool { return r.Kind != wire.EarlyClock && r.Kind != wire.ProgramClock })
+	needsMoreThanDate := slices.ContainsFunc(r.lacksOf(test), func(r wire.Remark) bool { return r.Kind != wire.EarlyClock && r.Kind != wire.DateDecides })
 	if !needsMoreThanDate {
 		return "pass --date now"
 	}

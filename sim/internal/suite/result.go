@@ -101,6 +101,8 @@ type SuiteResult struct {
 	DetectorOffset int64 `json:"-"`
 	// Probe is nil unless the FaultPlan has one.
 	Probe *ProbeRun `json:"-"`
+	// TimedWork holds the tests that have timed heavy work, if the run has wire.WatchesComputing. It may differ between equal runs.
+	TimedWork []wire.Test `json:"-"`
 	// ControlPasses holds the tests of Invocation.Control that have passed.
 	ControlPasses []wire.Test `json:"-"`
 }

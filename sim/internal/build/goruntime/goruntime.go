@@ -48,6 +48,7 @@ var Patches = []*patch.Patch{
 	fileChanges,
 	fileTimes,
 	certificateDates,
+	contextChecks,
 	profilers,
 	rsaKeys,
 	jsonCache,

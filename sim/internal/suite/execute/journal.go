@@ -90,24 +90,33 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			used.Set = append(used.Set, entry)
 		case e.ListsVariables:
 			used.ListsAll = true
+		case e.HasTimedWork:
+			r.TimedWork = append(r.TimedWork, e.Test)
 		case e.Refusal != "":
 			r.Ending = suite.Abandoned
 			r.Detail = e.Refusal
 			r.Stacks = ""
-		case test == nil:
-		case e.LastFailure != nil:
-			addLastFailure(r, test, &e, module)
-		case e.Stall != nil:
-			addStall(test, *e.Stall, module)
-		case e.Clock != nil:
-			addClockFault(test, *e.Clock, module)
-		case e.LateStart != nil:
-			addLateStart(test, e.LateStart)
-		case e.Summary != nil:
-			addSummary(test, e.Summary, module)
+		case test != nil:
+			addToTest(r, test, &e, module)
 		}
 	}
 	return nil
+}
+
+// addToTest takes an entry that is about one test.
+func addToTest(r *suite.SuiteResult, test *suite.TestRun, e *wire.JournalEntry, module suite.Module) {
+	switch {
+	case e.LastFailure != nil:
+		addLastFailure(r, test, e, module)
+	case e.Stall != nil:
+		addStall(test, *e.Stall, module)
+	case e.Clock != nil:
+		addClockFault(test, *e.Clock, module)
+	case e.LateStart != nil:
+		addLateStart(test, e.LateStart)
+	case e.Summary != nil:
+		addSummary(test, e.Summary, module)
+	}
 }
 
 // variablesOf returns the values with which a binary has started, by name.

@@ -38,6 +38,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 		InputLog:           c.InputLog,
 		Share:              c.Share,
 		Machine:            c.Machine(),
+		Computing:          c.Computing,
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, protocol.EnvVisits, diskcache.EnvUserTempDir},
 	}

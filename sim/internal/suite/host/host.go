@@ -3,17 +3,21 @@ package host
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/silence"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/realclock"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/startdate"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
@@ -87,7 +91,9 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	}
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	c.TempLog = newTempLog(s)
+	c.Module = traced.Module
 	first := c
+	first.Computing = wire.WatchesComputing
 	first.InputLog = inputLog
 	sampleFile, endSamples := silence.Announce(s.Path(""), record.Package)
 	first.SampleFile = sampleFile
@@ -109,11 +115,10 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 		r.Detail = "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
 	}
 	if r.HasVerdict() && len(r.Failures) > 0 && !s.NoCluster { // the control runs delay requests
-		c.Module = traced.Module
 		record.Explanations = repeat.Failures(limited, t, c, r, r.Took)
 	}
 	if r.HasVerdict() {
-		repeat.CheckClock(limited, t, c, r)
+		realclock.Check(limited, controlRunner(t, r), c, r, time.Now())
 	} else { // the binary itself has printed nothing about its end
 		ending.Print(streams.Stderr, r, s.WorkDir, s.UserTempDir)
 	}
@@ -121,6 +126,17 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	record.Traced = traced
 	record.HasEnded = true
 	return nil
+}
+
+// controlRunner makes the control runs for a plain run. It refuses to repeat a suite whose programs would run on the host, where
+// their effects last.
+func controlRunner(t *testing.T, plain *suite.SuiteResult) suite.CaseRunner {
+	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		if plain.StartedPrograms() && isolation.HasConsent() {
+			return nil, errors.New(plain.WhyNotRepeated())
+		}
+		return execute.Run(ctx, t, c)
+	}
 }
 
 // exitCodeOfBinary returns the binary's own exit code, unless that would hide an early end.

@@ -28,6 +28,10 @@ func (t *ChosenTest) plainResult() report.Result {
 	if t.State == wire.Running && s.Ending >= suite.Hung {
 		r.Status = report.Hung
 	}
+	if t.Lack != "" {
+		r.IsUntested = true
+		r.Unexpected = "the test passes after " + t.Lack
+	}
 	return r
 }
 

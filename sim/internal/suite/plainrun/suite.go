@@ -40,6 +40,8 @@ type TracedTest struct {
 	State wire.TestState
 	// Explanation is what the summary has said about the test.
 	Explanation []string `json:",omitempty"`
+	// Lack is set if the test has passed, and that pass does not count. It is the result of suite.SuiteResult.LackOf.
+	Lack string `json:",omitempty"`
 }
 
 // SetResult takes the verdicts of the run.
@@ -61,9 +63,13 @@ func (s *TracedSuite) SetResult(r *suite.SuiteResult) {
 		s.Tests = append(s.Tests, TracedTest{Test: test, State: wire.Running})
 	}
 	runner := runnerOfSpecs(r.Begun)
+	lacks := map[wire.Test]string{}
+	for _, test := range r.PassesForLack() {
+		lacks[test] = r.LackOf(test)
+	}
 	for _, test := range r.Successes {
 		if test.Kind != wire.SuiteNode && test != runner && r.Share.Counts(test) {
-			s.Tests = append(s.Tests, TracedTest{Test: test, State: wire.Passed})
+			s.Tests = append(s.Tests, TracedTest{Test: test, State: wire.Passed, Lack: lacks[test]})
 		}
 	}
 }

@@ -109,12 +109,15 @@ func (s *PlainSummary) countTests(all session.GoTestRecord) string {
 }
 
 // reasonsOf returns the reasons for an exit code other than 0. A failed test has none, because its own output is the reason.
+// Beside such a test, the reasons name those without a verdict, whose output may look like a failure too.
 func reasonsOf(record *verdict.Record) (reasons []string) {
 	const limit = 3
 	decisive := record.Result()
 	objections := record.Objections()
 	for _, e := range objections {
-		if e.Result == decisive && e.Reason != "" && !slices.Contains(reasons, e.Reason) {
+		isBesideFailure := decisive == verdict.Failed && e.Result == verdict.Unfinished
+		isShown := e.Result == decisive || isBesideFailure
+		if isShown && e.Reason != "" && !slices.Contains(reasons, e.Reason) {
 			reasons = append(reasons, e.Reason)
 		}
 	}

@@ -5,11 +5,17 @@ import (
 	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/journal"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 //go:linkname onBusy runtime.vmreplayOnBusy
 var onBusy func(points int) time.Duration
+
+// onFileWait is called when a read or write of a pipe would block, and returns true when it should be tried again.
+//
+//go:linkname onFileWait internal/poll.vmreplayWait
+var onFileWait func() bool
 
 // Code takes no virtual time, so goroutines that lock, send or select without end would stop the clock. They may be waiting
 // for a timer, as the workers of a stress test do. Sustained work therefore takes about as long as on a fast machine.
@@ -27,12 +33,22 @@ const (
 	maxPointsInProbe = 500_000
 )
 
+// Two goroutines that copy through a pipe without end pass no synchronization point, but they take turns to wait for the pipe.
+const (
+	// transferCost is the time to fill or to drain a pipe.
+	transferCost = 50 * time.Microsecond
+	// freeTransfers is how far those transfers may be ahead of the clock. It is enough for hundreds of megabytes.
+	freeTransfers = 500 * time.Millisecond
+)
+
 // A workload is the work that all goroutines of a suite have done since they last rested.
 type workload struct {
 	shortcuts *journal.ShortcutPolicy
 	points    int
 	// doneAt is the time at which one processor would have finished that work.
 	doneAt time.Duration
+	// transferredAt is the like for the transfers through pipes.
+	transferredAt time.Duration
 	// isInProbe reports that a probe holds the test.
 	isInProbe bool
 }
@@ -40,19 +56,36 @@ type workload struct {
 // progressInterval is the virtual time after which busy goroutines tell the watchdog that they have not stopped the clock.
 const progressInterval = 20 * time.Millisecond
 
+// installWorkload must follow machine.InstallPrograms, whose wait for a pipe it calls.
 func installWorkload(allowed *journal.ShortcutPolicy, elapsed func() time.Duration, reportProgress func()) *workload {
 	w := &workload{shortcuts: allowed}
 	var reported time.Duration
-	onBusy = func(points int) time.Duration {
-		now := elapsed()
-		sleep := w.add(points, now)
-		if sleep > 0 && now-reported > progressInterval {
+	announce := func(sleep time.Duration) time.Duration {
+		if now := elapsed(); sleep > 0 && now-reported > progressInterval {
 			reported = now
 			reportProgress()
 		}
 		return sleep
 	}
+	onBusy = func(points int) time.Duration { return announce(w.add(points, elapsed())) }
+	wait := onFileWait
+	onFileWait = func() bool {
+		if patched.Goroutine() == 0 {
+			return wait()
+		}
+		patched.EnterSimulator()
+		sleep := announce(w.addTransfer(elapsed()))
+		time.Sleep(sleep)
+		patched.LeaveSimulator()
+		return sleep > 0 || wait() // the pipe may have become ready during the sleep
+	}
 	return w
+}
+
+// addTransfer returns how long a goroutine that has filled or drained a pipe must sleep.
+func (w *workload) addTransfer(now time.Duration) time.Duration {
+	w.transferredAt = max(w.transferredAt, now) + transferCost
+	return max(w.transferredAt-now-freeTransfers, 0)
 }
 
 // restart returns to the lowest cost, because a suite that goes on to another test is not in an endless loop.

@@ -12,6 +12,7 @@
 //   - patched, stacks, journal and testscope, which all hooks use;
 //   - network and machine, which stand between the suite and the real machine;
 //   - queues, deadlocks and stalls, which observe controllers and goroutines;
+//   - timedwork, which notices the tests that time their own computing;
 //   - inject, which imposes faults on real envtest;
 //   - hooktest, which fakes the runtime for the tests of all these.
 //
@@ -42,6 +43,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/queues"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/stalls"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/testscope"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/timedwork"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -130,17 +132,18 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		h := newHost(env, &s, entries, samples)
 		installDetector(h, s.Detector)
 		installFinalizers()
-		h.workload = installWorkload(h.shortcuts, entries.Elapsed, func() { bubble.ReportProgress(env) })
 		temp := machine.OpenTempDirs(s.Machine)
 		n := network.Install(h, s.FirstPort)
 		h.network = n
 		bridge := network.NewBridge(h, n, s.Isolated, s.Network)
 		machine.InstallPrograms(h, out, bridge, func() { bubble.ReportProgress(env) })
 		machine.Install(h, s.Machine, temp)
+		h.workload = installWorkload(h.shortcuts, entries.Elapsed, func() { bubble.ReportProgress(env) })
 		loops := queues.InstallLoops(h.shortcuts, func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) })
 		if s.Search != nil {
 			installSearch(h, s.Search, loops)
 		}
+		h.workMeter = timedwork.Install(h.scopes, entries, s.Computing)
 		if s.PrivateFiles {
 			machine.RefusePrograms(func(program string) { h.note(wire.GuestEvent{RefusedProgram: program}) })
 		}
@@ -202,6 +205,8 @@ type host struct {
 	crds     crdFolder
 	// network is nil until its hooks are installed.
 	network *network.LoopbackNetwork
+	// workMeter is nil if the run has wire.IgnoresComputing.
+	workMeter *timedwork.WorkMeter
 	// probeStops is nil unless the run has a probe.
 	probeStops *probeStops
 	// planner is nil if the run belongs to a search.
@@ -270,6 +275,7 @@ func (h *host) progress(p wire.TestProgress) {
 	h.workload.restart()
 	h.samples.Observe(p)
 	test, begins := h.scopes.Observe(p)
+	h.workMeter.Observe(test)
 	if begins {
 		p.ClockAhead = h.stalls.Begin(test)
 	} else if test != nil && test.HasEnded {

@@ -9,7 +9,7 @@ import (
 // suiteStages lists the packages below sim/internal/suite from the bottom up. An entry also stands for those of its subfolders
 // that have no entry of their own.
 var suiteStages = []string{
-	"testbinary", "", "console", "datarace", "samples", "inventory", "resultcache", "startdate", "testlog", "probes", "races", "races/racestest", // values and readers
+	"testbinary", "", "console", "datarace", "samples", "inventory", "resultcache", "startdate", "realclock", "testlog", "probes", "races", "races/racestest", // values and readers
 	"execute", "explain", // one run
 	"races/runquery", "races/symptom", "races/planning", "races/memory", "races/analysis", "races/kinds", // what the stages of a search share
 	"racefile", "plainrun", // saved runs

@@ -46,15 +46,16 @@ func (p *testPackage) addMachineTest(t *testing.T, m machineTemplate) {
 
 func TestEachMachineTemplateAgreesWithStockGo(t *testing.T) {
 	dependOnSources(t)
+	templates := slices.Concat(machineTemplates, timedWorkTemplates)
 	m := newModule(t, 1, 0)
 	p := &testPackage{name: "machine", dir: filepath.Join(m.dir, "machine")}
-	for _, template := range machineTemplates {
+	for _, template := range templates {
 		source := template.source("package machine", map[string]string{"Sound": "false", "Broken": "true"})
 		testfiles.Write(t, p.path(template.name+"_test.go"), source)
 	}
 	stock, _ := m.runStock(commandLine{}, []*testPackage{p})
 	expected := verdictsOfTests(t, stock.stdout)
-	for _, template := range machineTemplates {
+	for _, template := range templates {
 		if sound, broken := expected["Test"+template.name+"Sound"], expected["Test"+template.name+"Broken"]; sound != "pass" || broken != "fail" {
 			t.Fatalf("%s: expected stock go test to pass the sound test and to fail the other, found %q and %q in\n%s", template.name, sound, broken, stock.transcript)
 		}
@@ -62,19 +63,26 @@ func TestEachMachineTemplateAgreesWithStockGo(t *testing.T) {
 
 	mode := m.plainMode()
 	mode.flags = commandLine{}
-	o := (&comparison{module: m, mode: mode}).run(p)
+	c := &comparison{module: m, mode: mode}
+	o := c.run(p)
 	found := map[string]string{}
 	for _, r := range o.Results {
 		found[r.Scenario] = r.Verdict
 	}
+	var doubted []string
 	for _, test := range slices.Sorted(maps.Keys(expected)) {
-		if found[test] != expected[test] {
+		switch {
+		case found[test] == expected[test]:
+		case timesWork(test):
+			doubted = append(doubted, test)
+		default:
 			t.Errorf("%s: expected the verdict %q of stock go test, found %q", test, expected[test], found[test])
 		}
 	}
 	if o.code != exitFailed || t.Failed() {
 		t.Errorf("expected exit code %d with the verdicts of stock go test, found\n%s", exitFailed, o.transcript)
 	}
+	c.expectNoVerdicts(p, doubted)
 }
 
 // verdictsOfTests returns "pass" or "fail" by the names of the tests in the output of go test -json.

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -57,13 +56,11 @@ func TestOurLackIsNoFailureOfATest(t *testing.T) {
 	})
 
 	t.Run("the clock of a program", func(t *testing.T) {
-		if sinceMidnight := time.Since(time.Now().Truncate(24 * time.Hour)); sinceMidnight < 2*time.Minute {
-			time.Sleep(2*time.Minute - sinceMidnight) // until then, both clocks agree
-		}
+		awaitDaytime()
 		today := func(flags ...string) testRun { // run chooses a date
 			return vmreplay(t, dir, append([]string{"test", "--simulate", "-vet=off", "./ourlacks"}, flags...)...)
 		}
-		today("-run=Date").expect(exitInconclusive, `refused date the suite's clock.* pass --date now`)
+		today("-run=Date").expect(exitInconclusive, `the opposite at the present time of day: pass --date now`)
 		today("-run=Date", "--date=now").expect(exitOK)
 		today("-run=FailingProgram").expect(exitFailed)
 	})

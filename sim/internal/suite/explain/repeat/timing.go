@@ -2,11 +2,9 @@ package repeat
 
 import (
 	"context"
-	"io"
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -67,45 +65,18 @@ func ConfirmTiming(ctx context.Context, t *testing.T, c suite.Invocation, r *sui
 	}
 }
 
-// control is runControl with a timing, unless the run first has started programs.
+// control makes a control run with a timing, and reports for each failed test that it reaches whether that test passes now. It
+// makes none if the first run has started programs.
 func control(ctx context.Context, t *testing.T, c suite.Invocation, first *suite.SuiteResult, timing suite.Slowness, failures []suite.FailedTest) map[wire.Test]bool {
-	if first.StartedPrograms() {
+	if first.StartedPrograms() || len(failures) == 0 {
 		return nil
 	}
 	c.Timing = timing
-	return runControl(ctx, t, c, failures)
-}
-
-// runControl makes a control run, and reports for each failed test that it reaches whether that test passes now.
-func runControl(ctx context.Context, t *testing.T, c suite.Invocation, failures []suite.FailedTest) map[wire.Test]bool {
-	c.Control = awaitedTests(c.Args, failures)
-	if c.Control == nil {
-		return nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, controlLimit)
 	defer cancel()
-	c.Stdout, c.Stderr = io.Discard, io.Discard
-	r, err := execute.Run(ctx, t, c)
+	r, err := execute.Run(ctx, t, c.AsControl(suite.TestsOf(failures)))
 	if err != nil {
 		return nil
 	}
-	passes := map[wire.Test]bool{}
-	for _, test := range r.ControlPasses {
-		passes[test] = true
-	}
-	for _, f := range r.Failures {
-		passes[f.Test] = false
-	}
-	return passes
-}
-
-// awaitedTests returns the Invocation.Control of a run that repeats some failures.
-func awaitedTests(args suite.Args, failures []suite.FailedTest) (tests []wire.Test) {
-	count, _ := strconv.Atoi(args.Value("test.count")) // the binary has accepted it
-	for _, f := range failures {
-		if !slices.Contains(tests, f.Test) {
-			tests = append(tests, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
-		}
-	}
-	return tests
+	return r.ControlVerdicts()
 }

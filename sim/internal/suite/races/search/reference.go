@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/realclock"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -59,8 +60,14 @@ func (runs referenceRuns) withoutSlowTests(t *loop.T, plan suite.FaultPlan) *sui
 		if !s.options.Deadline.IsZero() {
 			attempt.MaxTestTime = max(time.Until(s.options.Deadline)/2, minTestTime)
 		}
-		r := s.runner.For(races.OfReference).One(t, s.Suite.Case(s.Suite.Seed, &attempt))
-		if r == nil || r.SlowTest == "" {
+		c := s.Suite.Case(s.Suite.Seed, &attempt)
+		c.Computing = wire.WatchesComputing
+		r := s.runner.For(races.OfReference).One(t, c)
+		if r == nil {
+			return nil
+		}
+		if r.SlowTest == "" {
+			runs.checkClock(t, c, r)
 			return r
 		}
 		test := r.Test(r.SlowTest)
@@ -70,6 +77,15 @@ func (runs referenceRuns) withoutSlowTests(t *loop.T, plan suite.FaultPlan) *sui
 		s.runner.AccountFor(r)
 		s.runner.Fatal = append(s.runner.Fatal, test.Name)
 		s.TooSlow = append(s.TooSlow, races.SlowTest{Name: test.Name, Detail: r.Detail})
+	}
+}
+
+// checkClock makes the control runs of a plain run, so that the simulated clock neither breaks a test nor lets it pass. The
+// loop does not count those runs, because their number depends on the machine, and a budget must give the same search on any.
+func (runs referenceRuns) checkClock(t *loop.T, c suite.Invocation, r *suite.SuiteResult) {
+	s := runs.search
+	if s.options.Goal == nil { // the log of a goal has shown the failure on a real clock
+		realclock.Check(t.Context(), s.options.Run, c, r, time.Now())
 	}
 }
 

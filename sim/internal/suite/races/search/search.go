@@ -191,7 +191,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	for _, test := range r.SkipsForLack() {
 		denyVerdict(s, "%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
 	}
-	denyHiddenListeners(s, r)
+	denyDoubtedPasses(s, r)
 	s.chooseTests(r)
 	s.fileDataRaces(t, s.referenceRound(), r)
 	failsOutsideTests := r.ExitCode != 0 && len(s.Broken) == 0

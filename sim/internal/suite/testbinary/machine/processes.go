@@ -43,7 +43,7 @@ func (t *processTable) add(pid int, now time.Duration) *process {
 
 // removeEnded reports whether a process has ended. Finding that out is costlier if nobody waits for the process, and is then done
 // only with isThorough.
-func (t *processTable) removeEnded(isThorough bool) (hasRemoved bool) {
+func (t *processTable) removeEnded(now time.Duration, isThorough bool) (hasRemoved bool) {
 	for pid, p := range t.running {
 		hasEnded := p.hasExited.Load()
 		if isThorough && !p.isAwaited {
@@ -53,6 +53,7 @@ func (t *processTable) removeEnded(isThorough bool) (hasRemoved bool) {
 			continue
 		}
 		hasRemoved = true
+		countProgramTime(p, now)
 		delete(t.running, pid)
 		if p.isOrphan {
 			delete(t.known, pid)

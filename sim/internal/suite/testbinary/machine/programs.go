@@ -237,7 +237,7 @@ func (p *programs) tick() {
 	now := p.measure()
 	p.ticks++
 	isThorough := p.ticks%ticksPerProcessCheck == 0
-	hasEnd := p.processes.removeEnded(isThorough)
+	hasEnd := p.processes.removeEnded(now, isThorough)
 	if hasEnd || isThorough {
 		p.processes.adoptOrphans(now)
 	}

@@ -35,6 +35,8 @@ type JournalEntry struct {
 	SetVariable string `json:",omitempty"`
 	// ListsVariables has no Test. It is written when the suite first takes all its variables, as it does to start a program.
 	ListsVariables bool `json:",omitempty"`
+	// HasTimedWork is written at the end of a test that has timed heavy work, if the run has WatchesComputing.
+	HasTimedWork bool `json:",omitempty"`
 	// Refusal says why the binary cannot be simulated. It is then the only entry.
 	Refusal string `json:",omitempty"`
 }

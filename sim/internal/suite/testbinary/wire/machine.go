@@ -35,8 +35,6 @@ const (
 	EarlyClock   RemarkKind = "clock"      // the time from which a certificate is valid, which only the real clock has reached
 	// ProgramPort has a local address on which a started program may listen, and to which the suite cannot connect.
 	ProgramPort RemarkKind = "program-port"
-	// ProgramClock has the name of a started program. A control run makes the remark, and not the binary.
-	ProgramClock RemarkKind = "program-clock"
 	// ConnType has the type of package net that a type assertion has demanded of a simulated connection.
 	ConnType RemarkKind = "conn-type"
 	// PrivateChange has the base name of a file whose change may have another outcome among the user's own files.

@@ -56,6 +56,8 @@ type BinarySettings struct {
 	// Detector matters to a binary that was built with -race.
 	Detector DetectorSettings
 	Machine  MachineSettings
+	// Computing says what the run does about the work that its tests time.
+	Computing ComputingMode `json:",omitempty"`
 	// Share is nil unless other shards run a part of the tests.
 	Share *BinaryShare `json:",omitempty"`
 	// Search is nil for a plain run.

@@ -1,10 +1,9 @@
-package repeat
+package suite
 
 import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -18,11 +17,12 @@ var begunTests = []wire.Test{
 }
 
 func TestNeighboursOfAFailure(t *testing.T) {
+	r := &SuiteResult{Begun: begunTests}
 	for failed, want := range map[wire.Test][]string{
 		begunTests[5]: {"TestSpecs", "first", "second"},
 		begunTests[1]: {"TestUnit", "TestUnit/part"},
 	} {
-		if got := suite.NamesOf(neighbours(begunTests, []wire.Test{failed})); !slices.Equal(got, want) {
+		if got := NamesOf(r.Neighbours([]wire.Test{failed})); !slices.Equal(got, want) {
 			t.Errorf("%s: expected %q, found %q", failed.Name, want, got)
 		}
 	}

@@ -1,0 +1,114 @@
+package timedwork
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
+)
+
+const ms = time.Millisecond
+
+// at returns an instant with some virtual time and some CPU time since the start.
+func at(virtual, cpu time.Duration) instant {
+	return instant{clock: int64(time.Hour + virtual), timerTime: int64(virtual), cpu: cpu}
+}
+
+func TestWhichReadingsTimeHeavyWork(t *testing.T) {
+	var (
+		since       = clockCaller{isInTestFile: true, isDirect: true, measures: true}
+		now         = clockCaller{isInTestFile: true, isDirect: true}
+		timestamp   = clockCaller{isInTestFile: true}
+		sinceInCode = clockCaller{isDirect: true, measures: true}
+	)
+	for name, c := range map[string]struct {
+		caller   clockCaller
+		readings []instant
+		want     bool
+	}{
+		"a measurement":                 {since, []instant{at(0, 0), at(0, 3*ms)}, true},
+		"a measurement of a wait":       {since, []instant{at(0, 0), at(time.Second, 300*ms)}, false},
+		"a loop with light passes":      {since, []instant{at(0, 0), at(0, ms), at(0, 2*ms), at(0, 3*ms)}, true},
+		"the first reading":             {since, []instant{at(0, time.Second)}, false},
+		"two unique names":              {now, []instant{at(0, 0), at(0, 3*ms)}, false},
+		"two readings around much work": {now, []instant{at(0, 0), at(0, 30*ms)}, true},
+		"two timestamps":                {timestamp, []instant{at(0, 0), at(0, 30*ms)}, false},
+		"a stopwatch in the code":       {sinceInCode, []instant{at(0, 0), at(0, 30*ms)}, true},
+		"the metric of a reconcile":     {sinceInCode, []instant{at(0, 0), at(2*ms, 30*ms)}, false},
+	} {
+		var w testWork
+		for _, reading := range c.readings {
+			w.add(reading, c.caller, w.hiddenAt(reading, c.caller))
+		}
+		hooktest.ExpectEqual(t, name, w.isHeavy, c.want)
+	}
+}
+
+func TestWhichTimersATestHasBeaten(t *testing.T) {
+	for name, c := range map[string]struct {
+		checks             []instant
+		fires, isOfContext bool
+		want               bool
+	}{
+		"light work":                    {checks: []instant{at(0, 5*ms)}},
+		"heavy work":                    {checks: []instant{at(0, 30*ms)}, want: true},
+		"heavy work and then a sleep":   {checks: []instant{at(time.Second, 30*ms)}, want: true},
+		"heavy work after the limit":    {checks: []instant{at(time.Second, ms), at(time.Second, 30*ms)}},
+		"the interval of a poll":        {checks: []instant{at(0, 30*ms)}, fires: true},
+		"a context that expires anyway": {checks: []instant{at(0, 30*ms)}, fires: true, isOfContext: true, want: true},
+	} {
+		var firedAt int64
+		p := &pendingTimers{checked: at(0, 0)}
+		p.add(timeLimit{test: 1, set: at(0, 0), length: 10 * ms, firedAt: &firedAt, isOfContext: c.isOfContext})
+		for _, now := range c.checks {
+			p.overrun(now, 1)
+		}
+		if c.fires {
+			firedAt = 1
+		}
+		hooktest.ExpectEqual(t, name+", for another test", p.endTest(2), false)
+		hooktest.ExpectEqual(t, name, p.endTest(1), c.want)
+	}
+}
+
+func TestALoopOfTimersDisplacesNoOverrunOne(t *testing.T) {
+	p := &pendingTimers{checked: at(0, 0)}
+	p.add(timeLimit{set: at(0, 0), length: 10 * ms, firedAt: new(int64)})
+	hooktest.ExpectEqual(t, "the hidden work", p.overrun(at(ms, 30*ms), 1), 29*ms)
+	for range 2 * maxTimers {
+		p.add(timeLimit{test: 1, set: at(ms, 30*ms), length: time.Hour, firedAt: new(int64)})
+	}
+	hooktest.ExpectEqual(t, "the timers", len(p.limits), maxTimers)
+	hooktest.ExpectEqual(t, "a timer is beaten", p.endTest(1), true)
+}
+
+func TestCallersOfTheClock(t *testing.T) {
+	hooktest.NewFakeRuntime()
+	hooktest.WithOwnModule(t)
+	const hook = "vmreplay/testbinary/timedwork.hook timedwork.go"
+	for name, c := range map[string]struct {
+		frames []string
+		want   clockCaller
+	}{
+		"a measurement": {
+			[]string{hook, "time.Now", "time.Since", hooktest.TestFileFrame},
+			clockCaller{isOfUser: true, isDirect: true, isInTestFile: true, seesReading: true, measures: true, limitsTime: true},
+		},
+		"a timestamp": {
+			[]string{hook, "time.Now", hooktest.LibraryFrame, hooktest.ReconcileFrame, hooktest.TestFileFrame},
+			clockCaller{isOfUser: true, seesReading: true},
+		},
+		"a context": {
+			[]string{hook, "time.AfterFunc", "context.WithTimeout", hooktest.LibraryFrame, hooktest.ReconcileFrame},
+			clockCaller{isOfUser: true, isOfContext: true, limitsTime: true},
+		},
+		"a logger":             {[]string{hook, "time.Now", hooktest.LibraryFrame, hooktest.LibraryFrame, hooktest.LibraryFrame, hooktest.ReconcileFrame}, clockCaller{}},
+		"the standard library": {[]string{hook, "time.Now", "log.Print", hooktest.TestFileFrame}, clockCaller{}},
+		"the limit of Gomega":  {[]string{hook, "time.After", "github.com/onsi/gomega/internal.(*AsyncAssertion).afterTimeout"}, clockCaller{limitsTime: true}},
+	} {
+		if got := describeCaller(slices.Values(hooktest.StackOf(c.frames...))); got != c.want {
+			t.Errorf("%s: expected %+v, found %+v", name, c.want, got)
+		}
+	}
+}
