@@ -27,6 +27,8 @@ var lacks = []struct {
 	text string
 }{
 	{wire.DirectEtcd, "refused a connection to envtest's etcd, which the simulation lacks"},
+	{wire.Unserved, "refused *, which a real API server may serve"},
+	{wire.Unsupported, "refused *, which a real API server implements"},
 	{wire.HiddenListener, "refused to reach *, where this machine listens, because a simulated suite and its programs have no network"},
 	{wire.NoNetwork, "refused to reach *, because a simulated suite has no network"},
 	{wire.ForeignAddress, "refused to listen on *, because a simulated suite lacks the addresses of your machine"},

@@ -2,6 +2,7 @@ package suitetest
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -42,7 +43,8 @@ func TestOneCauseOfSevenFailuresIsExplainedOnce(t *testing.T) {
 	line := func(comment string) string { return troubleLine(t, "workload_test.go", comment) }
 	var summaries [2]string
 	for i := range summaries {
-		_, notes := prebuilt(t, suiteFixture, troubles, "-test.run=WorkloadClusterIsDown").expect(exitFailed,
+		_, notes := prebuilt(t, suiteFixture, troubles, "-test.run=WorkloadClusterIsDown").expect(exitInconclusive,
+			`no verdict: TestWorkloadClusterIsDown/watches fails .* refused GET /workloadz, which a real API server may serve`,
 			`7 tests fail in .*: TestWorkloadClusterIsDown/watches, .* and 4 more$`,
 			`refused to controller "clustercache" .*GET /workloadz \(404 .*`+line("probes here"),
 			`the error of \d+ reconciles: failed to reconcile .* … .*connection to the workload cluster is down$`)
@@ -52,10 +54,12 @@ func TestOneCauseOfSevenFailuresIsExplainedOnce(t *testing.T) {
 			t.Fatalf("expected the unserved path first, found\n%s", summaries[i])
 		}
 		const linesOfThePath = 2
-		if last := lines[len(lines)-1]; !strings.HasPrefix(last, "vmreplay: failed: ") {
+		isOfVerdict := func(line string) bool { return strings.HasPrefix(line, "vmreplay: no verdict: ") }
+		if last := lines[len(lines)-1]; !isOfVerdict(last) {
 			t.Errorf("expected the verdict in the last line, found %q", last)
 		}
-		if rest := lines[linesOfThePath : len(lines)-1]; len(rest) > 25 || !strings.HasPrefix(rest[0], "vmreplay: the API server does not serve GET /workloadz") {
+		lines = slices.DeleteFunc(lines, isOfVerdict)
+		if rest := lines[linesOfThePath:]; len(rest) > 25 || !strings.HasPrefix(rest[0], "vmreplay: the API server does not serve GET /workloadz") {
 			t.Errorf("expected at most 25 more lines that begin with the refused probe, found\n%s", summaries[i])
 		}
 		for _, l := range lines {

@@ -11,7 +11,7 @@ func TestASuiteThatTimesOutNamesTheMissingKindFirst(t *testing.T) {
 	var summaries [2][]string
 	for i := range summaries {
 		_, notes := prebuilt(t, suiteFixture, troubles, "-test.run=OlderCluster|WorkloadClusterIsDown", "-test.timeout=1m").with("ENVTEST_K8S_VERSION=1.33").
-			expect(exitFailed, `ignores --runtime-config=admissionregistration.k8s.io/v1beta1/validatingadmissionpolicies,`, `1 never started`, `under realEnvtest`)
+			expect(exitInconclusive, `ignores --runtime-config=admissionregistration.k8s.io/v1beta1/validatingadmissionpolicies,`, `1 never started`, `under realEnvtest`)
 		summaries[i] = summaryIn(unwrapped(notes))
 	}
 	if !regexp.MustCompile(kind).MatchString(summaries[0][0]) {

@@ -99,6 +99,8 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 		s.remark(wire.Remark{Kind: wire.Rejected, Subject: s.Describe(r).Kind})
 	case response.Status == http.StatusNotImplemented:
 		s.remark(wire.Remark{Kind: wire.Unsupported, Subject: r.Method + " " + r.Asked()})
+	case response.Status == http.StatusGone: // etcd keeps the writes of at least five minutes
+		s.remark(wire.Remark{Kind: wire.Unserved, Subject: "a list of " + r.Asked() + " at an old version"})
 	case s.api.Version() != before:
 		header := map[string]string{wire.HeaderChanged: "true"}
 		maps.Copy(header, response.Header)
