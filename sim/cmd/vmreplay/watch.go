@@ -38,6 +38,7 @@ until it is fixed. Ctrl-C stops it with exit code 0.`,
 		RunE: func(_ *cobra.Command, paths []string) error {
 			ctx, stop := a.UntilSignal() // first, so that whoever sees the listener can stop the command with exit code 0
 			defer stop()
+			a.OnSignal(cli.EndNormally)
 			l, err := listenLocal(listen)
 			if err != nil {
 				return err

@@ -22,6 +22,8 @@ const (
 	dieAtOnce response = iota
 	// windDown lets the command stop by itself, but not for long.
 	windDown
+	// EndNormally is like windDown, for a command that runs until the user stops it. Such a command loses no results if it is late.
+	EndNormally
 	// Finish waits for the command, which is writing its results.
 	Finish
 	// LeaveToCommand ignores every signal, because the command passes them on to a debugger or another program.
@@ -83,6 +85,9 @@ func (a *App) guardProcess() {
 		a.exiting.Lock() // never unlocked: the command must not exit with an error about the children that die here
 		proctree.KillChildren()
 		a.Scratch.Remove()
+		if overdue && a.responds(EndNormally) {
+			os.Exit(verdict.Passed.Code().Int())
+		}
 		if overdue {
 			fmt.Fprintln(a.stderr, "\ninterrupted: the command did not stop in time, so its results are only those above")
 			os.Exit(verdict.Unfinished.Code().Int())
@@ -107,7 +112,10 @@ func (a *App) awaitWindDown(received <-chan os.Signal) (overdue bool) {
 		case <-ticker.C:
 		}
 		took := time.Since(began)
-		if a.responds(windDown) && (took > windDownLimit || took > windDownTime && cpuTime()-used > windDownCPU) {
+		hasLimit := a.responds(windDown) || a.responds(EndNormally)
+		keepsWorking := took > windDownTime && cpuTime()-used > windDownCPU
+		isLate := keepsWorking || took > windDownLimit
+		if hasLimit && isLate {
 			return true
 		}
 	}
