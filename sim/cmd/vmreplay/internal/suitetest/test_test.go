@@ -188,7 +188,9 @@ func TestTestLeavesTheUsersClusterAlone(t *testing.T) {
 		"stub/pkg/envtest/e.go": "package envtest\n",
 	})
 	env := []string{"KUBECONFIG=" + filepath.Join(dir, "kubeconfig"), "USERS_CLUSTER=" + cluster.URL, "OTHER_SERVER=" + other.URL, "KUBERNETES_SERVICE_HOST=127.0.0.1"}
-	vmreplayTest(t, suiteFixture, troubles, "-run=ExistingCluster").with(env...).expect(exitOK, `1 passed`, `asks for an existing cluster and gets a simulated one`)
+	// The test passes if it cannot reach the user's cluster. That cluster listens, so go test would reach it, and there is no verdict.
+	vmreplayTest(t, suiteFixture, troubles, "-run=ExistingCluster").with(env...).expect(exitInconclusive,
+		`^ok `, `passes .* refused to reach .*`+cluster.Listener.Addr().String(), `asks for an existing cluster and gets a simulated one`)
 	vmreplayTest(t, dir, "-vet=off", "./...").with(env...).expect(exitOK, `1 package of ordinary tests; on real envtest, as vmreplay.yaml says: operator.example/real/suite$`)
 	vmreplayTest(t, dir, "--", "go", "test", "-vet=off").with(env...).expect(exitOK, `^PASS`)
 	os.Remove(filepath.Join(dir, "vmreplay.yaml"))
