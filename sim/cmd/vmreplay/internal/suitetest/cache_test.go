@@ -131,7 +131,7 @@ func TestOnlyASuiteThatWouldRepeatIsCached(t *testing.T) {
 	})
 	write(t, dir, map[string]string{"crumbs/crumb": ""})
 	for cached := range 2 {
-		vmreplayTest(t, dir, "--simulate", "./sound", "./killed", "./program", "./writes").expectCached(cached, exitInconclusive, `3 passed`)
+		vmreplayTest(t, dir, "--simulate", "./sound", "./killed", "./program", "./writes").expectCached(cached, exitFailed, `3 passed, 1 failed`)
 	}
 
 	mark := filepath.Join(t.TempDir(), "mark")
