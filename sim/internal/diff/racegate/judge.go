@@ -96,8 +96,8 @@ func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.R
 		return findings.RaceOrigin{}, err
 	case onBase.presence == unknown:
 		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: fmt.Sprintf("on %s, %s", name, onBase.evidence)}, nil
-	case onBase.presence == present && j.generated != "":
-		evidence := fmt.Sprintf("%s has it too, but is built with %s, which git ignores and the change may have generated: commit that file", name, j.generated)
+	case onBase.presence == present && j.baseDoubt != "":
+		evidence := fmt.Sprintf("%s has it too, but %s", name, j.baseDoubt)
 		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: evidence}, nil
 	case onBase.presence == present:
 		return findings.RaceOrigin{Kind: findings.Inherited, Evidence: fmt.Sprintf("%s has it too", name)}, nil
