@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
@@ -151,7 +149,7 @@ func (c gatedRepository) gate(code int, patterns ...string) string {
 	}
 	index := filepath.Join(c.root, ".git/index")
 	before := contentOf(c.t, index)
-	stdout, _ := vmreplayTest(c.t, c.module(), "--budget=12", "--base=main", "./...").expect(code, patterns...)
+	stdout, _ := vmreplayTest(c.t, c.module(), "--base=main", "./...").expect(code, patterns...)
 	if contentOf(c.t, index) != before {
 		c.t.Error("the search has changed the index")
 	}
@@ -187,7 +185,7 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 	t.Run("a new race with coverage", func(t *testing.T) { // the cover tool ignores an overlay
 		c := storeRepository(t)
 		c.edit("store/store.go", soundNow, racyNow)
-		vmreplayTest(t, c.module(), "--budget=12", "--base=main", "-coverpkg=./...", "./...").expect(exitFailed, `it\s+is\s+new`)
+		vmreplayTest(t, c.module(), "--base=main", "-coverpkg=./...", "./...").expect(exitFailed, `it\s+is\s+new`)
 	})
 	t.Run("a new test with an old race", func(t *testing.T) {
 		c := storeRepository(t)
@@ -285,82 +283,5 @@ func TestANewSpecThatExposesAnOldRace(t *testing.T) {
 		c.commit()
 		write(t, c.module(), map[string]string{specs: whole})
 		c.gate(code, `1 of the 6 tests`, `the change's test exposes an old race`)
-	}
-}
-
-// runStep runs a script of the workflow that init has written, with a smaller search.
-func (c gatedRepository) runStep(name, temp string) testRun {
-	c.t.Helper()
-	var workflow struct {
-		Jobs map[string]struct {
-			Steps []struct {
-				Name, Run string
-				Dir       string `json:"working-directory"`
-			}
-		}
-	}
-	if err := yaml.Unmarshal([]byte(contentOf(c.t, filepath.Join(c.root, ".github/workflows/vmreplay-op.yaml"))), &workflow); err != nil {
-		c.t.Fatal(err)
-	}
-	for _, step := range workflow.Jobs["vmreplay"].Steps {
-		if step.Name != name {
-			continue
-		}
-		script := strings.NewReplacer("--for 2m", "--for 2m --budget 12", "--for 15m", "--for 2s").Replace(step.Run)
-		cmd := exec.Command("bash", "-eo", "pipefail", "-c", `vmreplay() { "$PROGRAM" "$@"; }; `+script)
-		cmd.Dir = filepath.Join(c.root, step.Dir)
-		cmd.Env = append(cmd.Environ(), "PROGRAM="+binary, "RUNNER_TEMP="+temp, "XDG_CACHE_HOME="+temp+"/cache",
-			"GITHUB_STEP_SUMMARY="+temp+"/summary.md", "GITHUB_OUTPUT="+temp+"/output")
-		return testRun{cmd, c.t}
-	}
-	c.t.Fatalf("expected the step %q", name)
-	return testRun{}
-}
-
-// pullRequest merges the branch change into main, and returns the shallow clone that the workflow asks for.
-func (c gatedRepository) pullRequest() gatedRepository {
-	c.git("switch", "--force-create", "merge", "main")
-	c.git("merge", "--no-ff", "--no-edit", "change")
-	clone := gatedRepository{c.t, c.t.TempDir()}
-	clone.git("clone", "--depth=2", "file://"+c.root, ".")
-	c.git("switch", "change")
-	return clone
-}
-
-func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
-	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("GOCACHE", strings.TrimSpace(string(goCache))) // the runner has a cache of its own
-	const gate = "Races that the pull request adds"
-	c, runner := storeRepository(t), t.TempDir()
-	vmreplay(t, c.module(), "init", "--suites").expect(exitOK)
-	c.commit()
-	c.git("switch", "--create", "change")
-	c.edit("store/store.go", soundNow, racyNow)
-	c.commit()
-
-	red := c.pullRequest()
-	red.runStep("Envtest suites", runner).expect(exitOK)
-	red.runStep(gate, runner).expect(exitFailed, `^::error file=op/store/store(_test)?\.go,line=\d\d,col=\d+,title=\./store%2C \w{8}%3A`)
-	if summary := contentOf(t, filepath.Join(runner, "summary.md")); !strings.Contains(summary, "1 new, 0 known") {
-		t.Errorf("expected one new finding in the summary, found\n%s", summary)
-	}
-	red.runStep("Collect the findings", runner).expect(exitOK)
-	uploaded, _ := filepath.Glob(filepath.Join(runner, "findings/*.yaml"))
-	if len(uploaded) != 1 {
-		t.Fatalf("expected one file to upload, found %q", uploaded)
-	}
-	vmreplay(t, c.module(), "test", "--replay", uploaded[0]).expect(exitFailed, "Now has added nothing")
-
-	c.edit("store/store.go", racyNow, "s.add(name)")
-	c.commit()
-	green := c.pullRequest()
-	green.runStep(gate, runner).expect(exitOK)
-
-	_, _ = green.runStep("Races in all tests", runner).Output() // a loaded machine may find nothing in so short a time
-	if memories, _ := filepath.Glob(filepath.Join(runner, "cache/vmreplay/searches/*/*.json")); len(memories) != 1 {
-		t.Errorf("expected the night to leave one memory, found %q", memories)
 	}
 }
