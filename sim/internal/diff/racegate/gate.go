@@ -22,6 +22,8 @@ type gate struct {
 	change  *change
 	// listed holds the suites that the user's arguments select. It is empty if only their build can tell which those are.
 	listed launch.SuiteListing
+	// gaps holds the reasons, each with its remedy, why the change cannot pass even if no search finds anything.
+	gaps []string
 }
 
 // Search searches the tests that reach the change since o.Base, and asks that revision about each finding.
