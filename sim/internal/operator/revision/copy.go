@@ -19,9 +19,15 @@ type Copy struct {
 	// Unfiltered lists the changed files that a filter of git would convert. They have the bytes that git stores.
 	Unfiltered []string
 
-	root           string   // of the working tree
-	absent         []string // see absentFiles
-	changed        []string
+	root   string   // of the working tree
+	absent []string // see absentFiles
+	// submodules holds the commit of each submodule, by its folder relative to Dir.
+	submodules map[string]string
+	// compared holds the paths of the working tree that ChangedFiles has looked at, and changed those that differ.
+	compared map[string]bool
+	changed  []string
+	// ignoresModes reports that the working tree's file system cannot tell which files are executable.
+	ignoresModes   bool
 	removed, added Lines
 	lasting        bool // the folder is not temporary: see Exported
 }
@@ -40,7 +46,7 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 	}
 	temp = userfile.RealPath(temp) // as try does with the operator's folder
 	// Discovery takes hints from the name of the repository's folder.
-	c := &Copy{Revision: rev, Dir: filepath.Join(temp, filepath.Base(r.Root)), root: r.Root}
+	c := &Copy{Revision: rev, Dir: filepath.Join(temp, filepath.Base(r.Root)), root: r.Root, submodules: map[string]string{}}
 	if err := r.export(ctx, rev, c, ""); err != nil {
 		c.Remove()
 		return nil, err

@@ -45,6 +45,7 @@ func (r *Repository) export(ctx context.Context, rev Revision, c *Copy, below st
 		if e.mode != modeSubmodule {
 			continue
 		}
+		c.submodules[filepath.Join(below, e.path)] = e.object
 		sub := &Repository{Root: filepath.Join(r.Root, e.path)}
 		if _, ok := sub.commit(ctx, e.object); !ok {
 			c.Missing = append(c.Missing, path.Join(below, e.path))

@@ -1,9 +1,10 @@
 package revision
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -60,17 +61,21 @@ func isRegular(path string) bool {
 
 // overwrite gives a regular file the content of another.
 func overwrite(file, from string) error {
-	content, err := os.ReadFile(from)
+	source, err := os.Open(from)
 	if err != nil {
 		return err
 	}
-	if !isRegular(file) { // a link of the same name, where the file system ignores case
+	defer source.Close()
+	isLink := !isRegular(file) // a link of the same name, where the file system ignores case
+	if isLink || haveSameContent(file, from) {
 		return nil
 	}
-	if old, err := os.ReadFile(file); err != nil || bytes.Equal(old, content) {
+	target, err := os.Create(file)
+	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, content, 0o644)
+	_, err = io.Copy(target, source)
+	return errors.Join(err, target.Close())
 }
 
 // withFilter returns those of the files whose attributes name one of the filters.
@@ -96,6 +101,10 @@ var largeFilePointer = regexp.MustCompile(`^version \S+\noid sha256:([0-9a-f]{64
 
 // takeLargeFile replaces a pointer of Git LFS with its content, and reports whether the repository has that.
 func (r *Repository) takeLargeFile(ctx context.Context, file string) bool {
+	const maxPointer = 1024 // by the specification of Git LFS
+	if info, err := os.Stat(file); err != nil || info.Size() > maxPointer {
+		return false
+	}
 	text, _ := os.ReadFile(file) // a file that cannot be read is no pointer
 	pointer := largeFilePointer.FindSubmatch(text)
 	if pointer == nil {
