@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 )
 
 // maxAnnotation is the size limit of an annotation's message in bytes. GitHub's runner cuts a
@@ -36,11 +38,24 @@ func Annotations(w io.Writer, rs []Result) error {
 		}
 		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", level, place, githubProperty(title), githubText(text))
 	}
-	for _, one := range warningsOfExpected(rs) {
-		fmt.Fprintf(&b, "::warning file=%s,line=%d,col=%d::%s\n", githubProperty(OneLine(one.File)), one.Line, one.Column, githubText(truncate(Printable(one.Message), maxAnnotation)))
-	}
+	annotateWarnings(&b, warningsOfExpected(rs))
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// annotateWarnings writes at most overview.WarningLimit annotations. If there are more warnings, the last one lists the rest.
+func annotateWarnings(b *strings.Builder, warnings []Warning) {
+	var rest []string
+	for i, one := range warnings {
+		if len(warnings) > overview.WarningLimit && i >= overview.WarningLimit-1 {
+			rest = append(rest, fmt.Sprintf("%s:%d:%d: %s", OneLine(one.File), one.Line, one.Column, OneLine(one.Message)))
+			continue
+		}
+		fmt.Fprintf(b, "::warning file=%s,line=%d,col=%d::%s\n", githubProperty(OneLine(one.File)), one.Line, one.Column, githubText(truncate(Printable(one.Message), maxAnnotation)))
+	}
+	if len(rest) > 0 {
+		fmt.Fprintf(b, "::warning title=%d more warnings::%s\n", len(rest), githubText(truncate(Printable(strings.Join(rest, "\n")), maxAnnotation)))
+	}
 }
 
 // Notice returns the GitHub workflow command that annotates the lines first to last of a file.

@@ -77,3 +77,17 @@ func TestAnnotationsBeyondTheLimitAreCounted(t *testing.T) {
 		t.Errorf("want all errors in the log, and a warning for each level:\n%s", got)
 	}
 }
+
+func TestWarningsLeaveRoomForTheAnnotationsOfAnOverflow(t *testing.T) {
+	results := slices.Concat(slices.Repeat([]report.Result{{Verdict: report.Fail}}, 12), slices.Repeat([]report.Result{{Baseline: []string{"known"}}}, 11))
+	for line := range 20 {
+		results = append(results, report.Result{Warnings: []report.Warning{{File: "stub.yaml", Line: line + 1, Message: "unused"}}})
+		got := annotations(t, results...)
+		if warnings := strings.Count(got, "::warning "); warnings > 9 { // diff adds a tenth for the changes that never ran
+			t.Errorf("want at most 9 warnings, got %d:\n%s", warnings, got)
+		}
+		if strings.Count(got, "unused") != line+1 || !strings.Contains(got, "Only 10 of 12 failures") {
+			t.Errorf("want %d warnings and the overflow in:\n%s", line+1, got)
+		}
+	}
+}
