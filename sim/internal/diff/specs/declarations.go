@@ -76,7 +76,10 @@ type reader struct {
 	files     []*ast.File
 	// holdsSpec has each spec, and each node around one.
 	holdsSpec map[ast.Node]bool
-	scanned   map[ast.Node][]string
+	// separate holds, in the order of the source, the specs that outline leaves out of the code around them.
+	separate []ast.Node
+	scanned  map[ast.Node][]string
+	outlined map[ast.Node][]string
 }
 
 // A scope holds the definitions of each name.
@@ -119,7 +122,10 @@ func (s scope) define(n ast.Node) bool {
 func declarationsIn(texts map[string][]byte) []*declaration { return newReader(texts).read() }
 
 func newReader(texts map[string][]byte) *reader {
-	return &reader{positions: token.NewFileSet(), texts: texts, globals: scope{}, holdsSpec: map[ast.Node]bool{}, scanned: map[ast.Node][]string{}}
+	return &reader{
+		positions: token.NewFileSet(), texts: texts, globals: scope{}, holdsSpec: map[ast.Node]bool{},
+		scanned: map[ast.Node][]string{}, outlined: map[ast.Node][]string{},
+	}
 }
 
 func (r *reader) read() (all []*declaration) {
@@ -147,6 +153,9 @@ func (r *reader) read() (all []*declaration) {
 				for _, outer := range found[len(found)-1] {
 					r.holdsSpec[outer] = true
 				}
+				if isCertainlySpec(n, around) {
+					r.separate = append(r.separate, n)
+				}
 				return false
 			}
 			return true
@@ -171,6 +180,34 @@ func isGoTest(n ast.Node) bool {
 func isSpec(n ast.Node, around []ast.Node) bool {
 	name := ginkgoName(n)
 	return name == "It" || name == "Specify" || name == "Entry" && ginkgoName(around[len(around)-1]) != "DescribeTableSubtree"
+}
+
+// isCertainlySpec tells a call for which isSpec is true from that of a namesake, such as the method Entry of a cache.
+func isCertainlySpec(n ast.Node, around []ast.Node) bool {
+	if ginkgoName(n) == "Entry" {
+		return ginkgoName(around[len(around)-1]) == "DescribeTable"
+	}
+	return slices.ContainsFunc(n.(*ast.CallExpr).Args, func(arg ast.Expr) bool {
+		_, isBody := arg.(*ast.FuncLit)
+		return isBody
+	})
+}
+
+// DeclaresSpecs reports whether the text of a Go file imports Ginkgo and has a spec.
+func DeclaresSpecs(text []byte) (hasSpec bool) {
+	_, imports, _ := source.Header(text) // the build reports a syntax error
+	if !slices.ContainsFunc(imports, func(imported string) bool { return strings.HasPrefix(imported, "github.com/onsi/ginkgo") }) {
+		return false
+	}
+	file, err := goparse.File(token.NewFileSet(), "", text)
+	if err != nil {
+		return false
+	}
+	ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
+		hasSpec = hasSpec || isSpec(n, around)
+		return !hasSpec
+	})
+	return hasSpec
 }
 
 // ginkgoName returns the function that a node calls, without the prefix of a focused or pending node.
@@ -206,7 +243,7 @@ func (r *reader) digestOf(parts []ast.Node, locals scope) (_ [sha256.Size]byte, 
 	hash := sha256.New()
 	seen = map[string]bool{}
 	for ; len(parts) > 0; parts = parts[1:] {
-		for _, word := range r.tokens(parts[0]) {
+		for _, word := range r.outline(parts[0]) {
 			if hash.Write([]byte(word + " ")); !seen[word] {
 				seen[word], parts = true, append(append(parts, locals[word]...), r.globals[word]...)
 			}
@@ -244,15 +281,40 @@ func (r *reader) setUp(around []ast.Node) (parts []ast.Node, locals scope) {
 // tokens leaves out commas and semicolons, which depend on the line breaks.
 func (r *reader) tokens(n ast.Node) []string {
 	if r.scanned[n] == nil {
-		file := r.positions.File(n.Pos())
-		text := r.texts[file.Name()][file.Offset(n.Pos()):file.Offset(n.End())]
-		var s scanner.Scanner
-		s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
-		for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
-			if kind != token.COMMA && kind != token.SEMICOLON {
-				r.scanned[n] = append(r.scanned[n], cmp.Or(literal, kind.String()))
-			}
-		}
+		r.scanned[n] = r.tokensBetween(n.Pos(), n.End())
 	}
 	return r.scanned[n]
+}
+
+// outline returns the tokens of a node without the specs within it, each of which has a digest of its own. So the edit of one spec
+// does not count against the others that its function declares, or against the callers of that function.
+func (r *reader) outline(n ast.Node) []string {
+	if !r.holdsSpec[n] {
+		return r.tokens(n)
+	}
+	if r.outlined[n] == nil {
+		var words []string
+		from := n.Pos()
+		for _, spec := range r.separate {
+			if spec != n && n.Pos() <= spec.Pos() && spec.End() <= n.End() {
+				words = append(words, r.tokensBetween(from, spec.Pos())...)
+				from = spec.End()
+			}
+		}
+		r.outlined[n] = append(words, r.tokensBetween(from, n.End())...)
+	}
+	return r.outlined[n]
+}
+
+func (r *reader) tokensBetween(start, end token.Pos) (words []string) {
+	file := r.positions.File(start)
+	text := r.texts[file.Name()][file.Offset(start):file.Offset(end)]
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
+	for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
+		if kind != token.COMMA && kind != token.SEMICOLON {
+			words = append(words, cmp.Or(literal, kind.String()))
+		}
+	}
+	return words
 }

@@ -6,10 +6,14 @@ import (
 	"go/token"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // TestEdits is what a change does to the test files of one package.
 type TestEdits struct {
+	// Folder, which the caller of CompareTests may set, is that of the package, relative to its module.
+	Folder string
 	// Tests are those of the working tree.
 	Tests []DeclaredTest
 	// ChangesSetUp reports a change that any test may depend on, such as one of TestMain, of a BeforeSuite or of a fake's method.
@@ -31,21 +35,23 @@ type DeclaredTest struct {
 	IsEdited, IsRenamed bool
 }
 
-// CompareTests compares the test files of two revisions of a package, which are given by their names.
+// CompareTests compares the test files of two revisions of a package, which are given by their paths from its folder. Among them
+// may be the ordinary Go files of a package that declares specs in such files. A text is nil if its revision lacks the file.
 func CompareTests(baseFiles, headFiles map[string][]byte) TestEdits {
 	before, after := newReader(baseFiles), newReader(headFiles)
 	base, head := before.read(), after.read()
 	markEdits(head, base)
 	edits := TestEdits{ChangesHeaders: after.headers(head).differFrom(before.headers(base))}
 	edits.ChangesSetUp = edits.ChangesHeaders || before.setUpDigest(base) != after.setUpDigest(head)
-	edits.ChangesCode = edits.ChangesHeaders || !slices.Equal(before.code(), after.code())
+	edits.ChangesCode = edits.ChangesHeaders || !slices.Equal(before.code(before.tokens), after.code(after.tokens))
+	changesMoreThanSpecs := edits.ChangesHeaders || !slices.Equal(before.code(before.outline), after.code(after.outline))
 	for _, d := range head {
 		if d.runsSpecs {
 			continue
 		}
 		isEarlierVersion := func(old *declaration) bool { return slices.Equal(old.body(), d.body()) }
 		isRenamed := d.edit == isNew && slices.ContainsFunc(base, isEarlierVersion)
-		mayBeEdited := d.isInHelper && edits.ChangesCode
+		mayBeEdited := d.isInHelper && changesMoreThanSpecs
 		edits.Tests = append(edits.Tests, DeclaredTest{
 			Title: d.title, File: d.file, First: d.first, Last: d.last, IsSpec: d.isSpec,
 			IsEdited: d.edit != unedited || mayBeEdited, IsRenamed: isRenamed,
@@ -62,11 +68,11 @@ func (d *declaration) body() []string {
 	return d.own[min(2, len(d.own)):]
 }
 
-// code returns the tokens of each declaration of the package but the imports, in an order that a move does not change.
-func (r *reader) code() (all []string) {
+// code returns the words of each declaration of the package but the imports, in an order that a move does not change.
+func (r *reader) code(wordsOf func(ast.Node) []string) (all []string) {
 	for _, d := range r.topLevel {
 		if group, is := d.(*ast.GenDecl); !is || group.Tok != token.IMPORT {
-			all = append(all, strings.Join(r.tokens(d), " "))
+			all = append(all, strings.Join(wordsOf(d), " "))
 		}
 	}
 	slices.Sort(all)
@@ -86,11 +92,27 @@ func (r *reader) setUpDigest(tests []*declaration) [sha256.Size]byte {
 		function, isFunction := d.(*ast.FuncDecl)
 		isMethod := isFunction && function.Recv != nil
 		isSuiteNode := !r.holdsSpec[d] && slices.Equal(r.tokens(d)[:2], []string{"var", "_"})
-		if isMethod || isSuiteNode {
+		if isMethod || isSuiteNode || r.mayHaveOtherUsers(d) {
 			parts = append(parts, d)
 		}
 	}
 	shared, _ := r.digestOf(parts, nil)
 	hash.Write(shared[:])
 	return [sha256.Size]byte(hash.Sum(nil))
+}
+
+// mayHaveOtherUsers reports whether a declaration of an ordinary file may be used in ways that no digest of a test covers: it is a
+// type, or another package can name it.
+func (r *reader) mayHaveOtherUsers(d ast.Decl) bool {
+	if r.holdsSpec[d] || source.IsTest(r.positions.File(d.Pos()).Name()) {
+		return false
+	}
+	names := scope{}
+	names.define(d)
+	for name := range names {
+		if token.IsExported(name) {
+			return true
+		}
+	}
+	return len(source.Specs[*ast.TypeSpec](d, token.TYPE)) > 0
 }

@@ -30,32 +30,38 @@ var _ = Describe("An account", func() {
 })
 `
 
+func describeEdits(edits TestEdits) string {
+	var found []string
+	if edits.ChangesSetUp {
+		found = append(found, "set-up")
+	}
+	for _, test := range edits.Tests {
+		if test.IsRenamed {
+			found = append(found, "renamed "+test.Title)
+		} else if test.IsEdited {
+			found = append(found, test.Title)
+		}
+	}
+	return strings.Join(found, ", ")
+}
+
 func TestWhatAChangeDoesToTests(t *testing.T) {
 	for _, c := range []struct{ old, replacement, want string }{
 		{"// more", "// other words", ""},
-		{`check("opens")`, `check("edited")`, "is shared, opens"},
+		{`check("opens")`, `check("edited")`, "opens"},
+		{`check("shared")`, `check("edited")`, "is shared"},
 		{`check("unit")`, `check("edited")`, "is shared, TestUnit"},
-		{`It("opens"`, `It("begins"`, "is shared, renamed begins"},
+		{`It("opens"`, `It("begins"`, "renamed begins"},
 		{"TestUnit", "TestRenamed", "is shared, renamed TestRenamed"},
-		{"// more", `It("moves", func() { check("moves") })`, "is shared, moves"},
+		{"// more", `It("moves", func() { check("moves") })`, "moves"},
+		{"// more", `Context("when closed", func() { behaves() })`, "is shared, opens, closes"},
 		{`"manager"`, `"edited"`, "set-up, is shared"},
 		{`"sent"`, `"edited"`, "set-up, is shared"},
 		{`"suite"`, `"edited"`, "set-up, is shared"},
 	} {
 		head := strings.Replace(editedSuite, c.old, c.replacement, 1)
 		edits := CompareTests(map[string][]byte{"a_test.go": []byte(editedSuite)}, map[string][]byte{"a_test.go": []byte(head)})
-		var found []string
-		if edits.ChangesSetUp {
-			found = append(found, "set-up")
-		}
-		for _, test := range edits.Tests {
-			if test.IsRenamed {
-				found = append(found, "renamed "+test.Title)
-			} else if test.IsEdited {
-				found = append(found, test.Title)
-			}
-		}
-		if got := strings.Join(found, ", "); got != c.want || edits.ChangesCode != (c.want != "") {
+		if got := describeEdits(edits); got != c.want || edits.ChangesCode != (c.want != "") {
 			t.Errorf("%s: expected %q, found %q, and ChangesCode is %v", c.replacement, c.want, got, edits.ChangesCode)
 		}
 	}
@@ -79,6 +85,46 @@ func TestAChangeOfAHeaderMaySwitchTestsOn(t *testing.T) {
 		edits := CompareTests(map[string][]byte{"a_test.go": []byte(base)}, map[string][]byte{c.file: []byte(head)})
 		if edits.ChangesHeaders != c.want || edits.ChangesSetUp != c.want || edits.ChangesCode != c.want {
 			t.Errorf("%+v: found %+v", c, edits)
+		}
+	}
+}
+
+func TestSpecsInOrdinaryFiles(t *testing.T) {
+	const library = `package shared
+
+import . "github.com/onsi/ginkgo/v2"
+
+type options struct{ retries int }
+
+func Connect() { dial("server") }
+
+func fill() { store("shelf") }
+
+func Declare() {
+	It("stores fruit", func() { store("pear") })
+	It("stores bread", func() { fill() })
+}
+`
+	const tests = `package p
+func TestSpecs(t *testing.T) { Describe("A pantry", shared.Declare); RunSpecs(t, "suite") }
+func TestCache(t *testing.T) { cache.Entry("key") }
+`
+	if !DeclaresSpecs([]byte(library)) || DeclaresSpecs([]byte(tests)) {
+		t.Error("expected specs only in the file that imports Ginkgo")
+	}
+	for old, want := range map[string]string{
+		"pear":    "stores fruit",
+		"shelf":   "stores fruit, stores bread, key",
+		"server":  "set-up, stores fruit, stores bread, key",
+		"retries": "set-up, stores fruit, stores bread, key",
+		"key":     "stores fruit, stores bread, TestCache, edited",
+	} {
+		files := func(replacement string) map[string][]byte {
+			edit := func(text string) []byte { return []byte(strings.Replace(text, old, replacement, 1)) }
+			return map[string][]byte{"../shared/specs.go": edit(library), "a_test.go": edit(tests)}
+		}
+		if got := describeEdits(CompareTests(files(old), files("edited"))); got != want {
+			t.Errorf("%s: expected %q, found %q", old, want, got)
 		}
 	}
 }
