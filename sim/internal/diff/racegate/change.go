@@ -65,23 +65,30 @@ func (c *change) codeOf(ctx context.Context, module string) (_ *coverage.Changed
 // settingsFiles decide how the packages below their folder are built or simulated.
 var settingsFiles = []string{"go.mod", "go.work", project.Name}
 
-// filesReaching returns the changed files that a suite links or may read. words are its arguments and variables, which may have paths.
+// filesReaching returns the changed files that a suite links, or whose folders its code names. words are its arguments and variables,
+// which may have paths. A name counts although a run shows what the suite reads, because the suite may read a file only after a fault.
 func (c *change) filesReaching(s launch.ListedSuite, words []string) []string {
 	dir := userfile.RealPath(s.Dir)
 	linked := c.ownFolders(s.Linked)
 	named := source.PathElements{}
 	named.AddText(strings.Join(words, " "))
-	for _, folder := range linked {
+	for _, folder := range slices.DeleteFunc(slices.Clone(linked), isVendored) {
 		for _, file := range source.Package(folder) {
-			if !isVendored(file) {
-				named.AddFile(file)
-			}
+			named.AddFile(file)
 		}
 	}
 	for name := range testFilesIn(dir) {
 		named.AddFile(filepath.Join(dir, name))
 	}
-	return slices.DeleteFunc(slices.Clone(c.files), func(file string) bool { return !c.reaches(file, dir, linked, named) })
+	isOnWayToCode := map[string]bool{} // a link or a submodule decides which code a folder has
+	for _, folder := range s.Linked {
+		if isBelow(userfile.RealPath(folder), c.repository.Root) {
+			for _, step := range wayTo(folder) {
+				isOnWayToCode[step] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(c.files), func(file string) bool { return !isOnWayToCode[file] && !c.reaches(file, dir, linked, named) })
 }
 
 // reaches decides about one file, for the suite in dir.
@@ -109,19 +116,6 @@ func hasVendoredCopy(folder string, linked []string) bool {
 	module := suite.ModuleOf(folder)
 	copied := "/vendor/" + path.Join(module.Path, relative(module.Dir, folder))
 	return slices.ContainsFunc(linked, func(other string) bool { return strings.HasSuffix(filepath.ToSlash(other), copied) })
-}
-
-// generatedFrom returns a Go file that git ignores and that lies beside one of some changed data files, such as a template, or "".
-// The base gets the working tree's version of such a file. It must be called before the base is built.
-func (c *change) generatedFrom(files []string) string {
-	for _, file := range slices.DeleteFunc(slices.Clone(files), isGoFile) {
-		for _, code := range source.Package(filepath.Dir(file)) {
-			if !slices.Contains(c.files, code) && !userfile.Exists(c.placeIn(c.base, code)) {
-				return userfile.Relative(code)
-			}
-		}
-	}
-	return ""
 }
 
 // ownFolders returns those of some folders that are in the repository. The import "C" has no folder.
@@ -162,7 +156,21 @@ func testFilesIn(dir string) map[string][]byte {
 	return texts
 }
 
-func isVendored(file string) bool { return strings.Contains(filepath.ToSlash(file), "/vendor/") }
+// isVendored reports whether a path lies in the folder vendor of a module. A folder of that name above the module does not count,
+// unless it has the list of the go command, which copies the go.mod of a library for an old module.
+func isVendored(path string) bool {
+	isAboveModule := false
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		isAboveModule = isAboveModule || userfile.Exists(filepath.Join(path, "go.mod"))
+		if filepath.Base(path) != "vendor" {
+			continue
+		}
+		if !isAboveModule || userfile.Exists(filepath.Join(path, "modules.txt")) {
+			return true
+		}
+	}
+	return false
+}
 
 // isBelow reports whether a path is a folder, or lies within that folder.
 func isBelow(path, folder string) bool {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
@@ -34,12 +35,19 @@ func Search(ctx context.Context, o gotest.Options, l findings.Limits) (*summary.
 	}
 	defer c.base.Remove()
 	g := &gate{options: o, limits: l, change: c}
+	if len(c.files) == 0 {
+		g.gaps = append(g.gaps, fmt.Sprintf("expected a change, found that the working tree equals %s: "+
+			"name the revision before the change, such as HEAD^ for the last commit", c.base.Revision))
+		return g.withoutSearch(ctx), nil
+	}
 	if o.Command == nil {
 		if g.listed, err = launch.ListSuites(ctx, o.Options); err != nil {
 			return nil, cmp.Or(ctx.Err(), err)
 		}
 	}
-	if len(g.listed.Suites) == 0 {
+	// Any suite may read a changed file, and only a run shows that. A test file, though, belongs to one package.
+	hasOnlyTests := !slices.ContainsFunc(c.files, func(file string) bool { return !source.IsTest(file) })
+	if len(g.listed.Suites) == 0 || !hasOnlyTests {
 		return g.search(ctx, o.Args, 0)
 	}
 	var reached []string
@@ -55,12 +63,16 @@ func Search(ctx context.Context, o gotest.Options, l findings.Limits) (*summary.
 	return g.search(ctx, slices.Concat(given.Except(), reached, given.Rest), len(g.listed.Suites)-len(reached))
 }
 
-// withoutSearch returns the outcome of a change that none of the listed suites reaches.
+// withoutSearch returns the outcome of a change that is empty, or that reaches none of the listed suites.
 func (g *gate) withoutSearch(ctx context.Context) *summary.SearchText {
 	here := userfile.Absolute(".")
 	j := &g.options.Judging
 	collector := findings.NewCollector(j, &suite.BuiltSuite{Dir: here, Module: suite.ModuleOf(here)})
 	g.describe(collector, len(g.listed.Suites), "suite")
+	g.noteTestsLeftOut(collector, nil)
+	for _, gap := range g.gaps {
+		collector.NoteGap(gap)
+	}
 	collector.NoteNotRun(g.listed.NotRun)
 	return summary.OfSearch(findings.Conclude(ctx, j, []*findings.SuiteCollector{collector}))
 }

@@ -1,8 +1,10 @@
 package racegate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"path/filepath"
 	"slices"
 
@@ -39,39 +41,45 @@ type suiteChange struct {
 	baseDoubt string
 }
 
-// reachOf returns nil if the change cannot affect a suite.
+// reachOf returns nil if the change cannot affect a suite. It may run the suite once, to learn what that suite reads.
 func (g *gate) reachOf(ctx context.Context, s *suite.BuiltSuite) (*reach, error) {
 	listed, err := g.listingOf(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	files := g.change.filesReaching(listed, slices.Concat(s.Args, s.Env))
-	if len(files) == 0 {
-		return nil, nil
-	}
+	c := g.change
 	module := userfile.RealPath(s.Module.Dir)
 	dir := userfile.RealPath(s.Dir)
-	if g.change.base.Path(module) == "" {
-		return nil, fmt.Errorf("--base: expected suites of the repository %s, found one in %s: run the command there", g.change.repository.Root, dir)
-	}
-	r := &reach{}
-	if r.code, err = g.change.codeOf(ctx, module); err != nil {
+	linked := c.ownFolders(listed.Linked)
+	files := c.filesReaching(listed, slices.Concat(s.Args, s.Env))
+	indirect, err := g.indirectReachOf(ctx, s, linked, files)
+	if err != nil || len(files)+len(indirect.files) == 0 {
 		return nil, err
 	}
-	r.edits = specs.CompareTests(testFilesIn(g.change.folderOnBase(dir)), testFilesIn(dir))
-	if generated := g.change.generatedFrom(files); generated != "" {
-		r.baseDoubt = "is built with " + generated + ", which git ignores and the change may have generated: commit that file"
+	if c.base.Path(module) == "" {
+		return nil, fmt.Errorf("--base: expected suites of the repository %s, found one in %s: run the command there", c.repository.Root, dir)
 	}
-	r.lines = g.change.linesIn(module, files, dir, r.edits)
-	linked := g.change.ownFolders(listed.Linked)
-	r.undone = inPlaceBuild{change: g.change, dir: dir, module: module, reaching: files, linked: listed.Linked}.filesToUndo()
+	r := &reach{}
+	if r.code, err = c.codeOf(ctx, module); err != nil {
+		return nil, err
+	}
+	ofSpecs := c.specSourcesOf(dir, linked)
+	r.edits = ofSpecs.compareWith(testFilesIn(c.folderOnBase(dir)), testFilesIn(dir))
+	r.edits.Folder = relative(module, dir)
+	r.baseDoubt = indirect.doubt
+	r.lines = c.linesIn(module, files, dir, r.edits)
+	r.undone = inPlaceBuild{change: c, dir: dir, module: module, reaching: slices.Concat(files, indirect.files), linked: listed.Linked}.filesToUndo()
 	for _, f := range r.code.Functions {
-		if slices.Contains(linked, filepath.Dir(filepath.Join(module, f.File))) {
+		file := filepath.Join(module, f.File)
+		if slices.Contains(linked, filepath.Dir(file)) && !ofSpecs.declares[file] {
 			r.functions = append(r.functions, f)
 		}
 	}
-	if unmapped := firstUnmapped(files, r.code, r.functions); unmapped != "" {
-		r.sharedInput = userfile.Relative(unmapped)
+	if r.edits.ChangesCode { // otherwise only a directive has changed, such as go:embed
+		files = slices.DeleteFunc(files, ofSpecs.has)
+	}
+	if shared := cmp.Or(firstUnmapped(files, r.code, r.functions), cmp.Or(indirect.files...)); shared != "" {
+		r.sharedInput = userfile.Relative(shared)
 	}
 	if r.sharedInput == "" && len(r.functions) == 0 && !r.edits.ChangesCode {
 		return nil, nil
@@ -107,14 +115,18 @@ func firstUnmapped(files []string, code *coverage.ChangedCode, functions []*cove
 // isEdited counts a test that the package does not declare, such as a spec of a library, if any code of the tests has changed.
 func isEdited(test wire.Test, module suite.Module, edits specs.TestEdits) bool {
 	place := callstack.Parse(module.Relative(test.Place))
-	i := slices.IndexFunc(edits.Tests, func(d specs.DeclaredTest) bool {
-		if test.Kind != wire.Spec {
-			return !d.IsSpec && d.Title == test.Name
+	isDeclared := false
+	for _, d := range edits.Tests {
+		isItsTest := test.Kind != wire.Spec && !d.IsSpec && d.Title == test.Name
+		isInFile := path.Join(edits.Folder, d.File) == place.File
+		isItsSpec := test.Kind == wire.Spec && d.IsSpec && isInFile && d.First <= place.Line && place.Line <= d.Last
+		if !isItsTest && !isItsSpec {
+			continue
 		}
-		return d.IsSpec && d.File == filepath.Base(place.File) && d.First <= place.Line && place.Line <= d.Last
-	})
-	if i < 0 {
-		return edits.ChangesCode
+		if d.IsEdited {
+			return true
+		}
+		isDeclared = true
 	}
-	return edits.Tests[i].IsEdited
+	return !isDeclared && edits.ChangesCode
 }
