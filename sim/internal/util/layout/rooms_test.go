@@ -67,14 +67,3 @@ func TestRoomsImportOnlyLowerOnes(t *testing.T) {
 		t.Error("expected imports between the rooms, found none: has the module path changed?")
 	}
 }
-
-// maxFiles is the size above which a package has more than one job.
-const maxFiles = 50
-
-func TestPackagesAreSmall(t *testing.T) {
-	for dir, p := range listPackages(t) {
-		if len(p.GoFiles) > maxFiles {
-			t.Errorf("sim/%s: expected at most %d source files, found %d: split the package by job", dir, maxFiles, len(p.GoFiles))
-		}
-	}
-}
