@@ -92,6 +92,9 @@ func (b *Builder) UseStockGo() { b.patches = nil }
 
 // A target is what differs between the binaries that a Builder builds.
 type target struct {
+	// namesFolders lets the compiler's flags select libraries by their folders, which is faster than by their import paths. The go
+	// command matches no folder for a library that only tests import, and would compile that library again with other flags.
+	namesFolders bool
 	// packages are the arguments of the go command.
 	packages []string
 	// flags are build flags beside those of the checkout.

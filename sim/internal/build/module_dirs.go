@@ -12,7 +12,7 @@ const apiPackage = gocmd.APIModule + "/core/v1"
 
 // moduleDirs returns the argument of GoTool.CompilerFlags. found holds the listed packages by their import paths.
 func (t *target) moduleDirs(files *overlay, found map[string]*gocmd.ListedPackage) map[string]string {
-	if !t.isSuite { // an operator may be built in another copy of its checkout
+	if !t.namesFolders {
 		return nil
 	}
 	dirs := maps.Clone(files.patchedModules)

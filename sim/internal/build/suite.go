@@ -53,6 +53,8 @@ type SuiteTests struct {
 	Files map[string][]byte
 	// Imports holds the import paths of all packages of the binaries, if the caller knows them.
 	Imports map[string]bool
+	// CodeLinksClientset reports that one of the packages depends on client-go's clientset even without its tests.
+	CodeLinksClientset bool
 	// RunsOutside builds tests that run outside the simulation, from the same compiled packages as far as possible.
 	RunsOutside bool
 	// VetFlag is the flag -vet of go test. Without it, vet is off.
@@ -179,14 +181,15 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 	}
 	maps.Copy(library, s.Library)
 	t := &target{
-		packages:    s.Packages,
-		flags:       s.Flags,
-		files:       b.newOverlay(),
-		missing:     missingInCopy(filepath.Join(src, copies.Standard, "agent/self")),
-		isSuite:     true,
-		imports:     s.Imports,
-		runsOutside: s.RunsOutside,
-		vetFlag:     s.VetFlag,
+		packages:     s.Packages,
+		flags:        s.Flags,
+		files:        b.newOverlay(),
+		missing:      missingInCopy(filepath.Join(src, copies.Standard, "agent/self")),
+		isSuite:      true,
+		imports:      s.Imports,
+		runsOutside:  s.RunsOutside,
+		namesFolders: s.CodeLinksClientset,
+		vetFlag:      s.VetFlag,
 	}
 	for name, text := range library {
 		t.files.put(filepath.Join(src, copies.Standard, name), text, copies.InStandardLibrary(name))

@@ -83,7 +83,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 func (p *process) testSelection(ctx context.Context, g goargs.GoTestArgs, s packages.PackageSelection, matchesNothing bool, record *session.GoTestRecord) (code int, err error) {
 	if p.session.OnlySuites {
 		record.LeftOut = len(s.Ordinary) + len(s.OnRealEnvtest)
-		s = packages.PackageSelection{Suites: s.Suites, SuiteImports: s.SuiteImports, Broken: s.Broken}
+		s = packages.PackageSelection{Suites: s.Suites, SuiteImports: s.SuiteImports, CodeLinksClientset: s.CodeLinksClientset, Broken: s.Broken}
 		g.Packages = slices.Concat(s.Suites, s.Broken)
 		if len(g.Packages) == 0 {
 			record.Broken = matchesNothing

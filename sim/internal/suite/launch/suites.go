@@ -42,6 +42,7 @@ func (p *process) prepareSuites(ctx context.Context, g goargs.GoTestArgs, s pack
 		return nil, err
 	}
 	tests := testsToBuild(g, s.SuiteImports, "the suites with the patched Go runtime")
+	tests.CodeLinksClientset = s.CodeLinksClientset
 	tests.Library = library
 	tests.Files = p.replaced
 	if p.session.Mode == session.BuildsOnly { // vet belongs to the plain run, and must not stop a search

@@ -25,9 +25,10 @@ func (p PackageLister) ListWithDeps(ctx context.Context, flags, patterns []strin
 	}
 	all = slices.DeleteFunc(all, func(l GoListEntry) bool { return l.DepOnly })
 	for i, l := range all {
+		reached := map[string]bool{}
+		graph.addDependencies(reached, l.ImportPath)
+		all[i].linksClientset = reached[clientsetPackage]
 		if strings.HasSuffix(l.ImportPath, ".test") {
-			reached := map[string]bool{}
-			graph.addDependencies(reached, l.ImportPath)
 			all[i].Deps = slices.Sorted(maps.Keys(reached))
 			for _, dependency := range all[i].Deps {
 				all[i].Folders = append(all[i].Folders, folders[dependency])

@@ -16,7 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-const ginkgoPackage = "github.com/onsi/ginkgo/v2"
+const (
+	ginkgoPackage    = "github.com/onsi/ginkgo/v2"
+	clientsetPackage = "k8s.io/client-go/kubernetes"
+)
 
 // A GoListEntry is an entry of go list -test.
 type GoListEntry struct {
@@ -27,6 +30,8 @@ type GoListEntry struct {
 	DepsErrors                     []struct{}
 	// Folders holds the folder of each of Deps. Only ListWithDeps sets it.
 	Folders []string
+	// linksClientset reports that the package depends on clientsetPackage. Only ListWithDeps sets it.
+	linksClientset bool
 }
 
 // HasErrors reports whether the package or one of its dependencies cannot be loaded.
@@ -49,7 +54,9 @@ type PackageSelection struct {
 	OtherSpecs bool
 	// SuiteImports holds the import paths of all packages that the suites link.
 	SuiteImports map[string]bool
-	// OtherImports is the same for the packages outside the simulation.
+	// CodeLinksClientset is that of build.SuiteTests, for the suites.
+	CodeLinksClientset bool
+	// OtherImports is like SuiteImports, for the packages outside the simulation.
 	OtherImports map[string]bool
 }
 
@@ -118,6 +125,7 @@ func Classify(all []GoListEntry, simulated SimulationScope, tags []string) (s Pa
 			s.OnRealEnvtest = append(s.OnRealEnvtest, p.ImportPath)
 		default:
 			s.AddSuite(p.ImportPath, all[binary].Deps)
+			s.CodeLinksClientset = s.CodeLinksClientset || p.linksClientset
 			continue
 		}
 		if binary >= 0 {
