@@ -17,12 +17,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 func initCommand(a *cli.App) *cobra.Command {
 	o := tryOptions(a)
 	var folder, branch string
-	var onlySuites bool
+	var onlySuites, noRun bool
 	c := &cobra.Command{
 		Use:   "init [DIR] [-- ARGS]",
 		Short: "set up an operator's repository for CI: a workflow, " + project.Name + ", scenarios and a baseline",
@@ -32,9 +33,10 @@ baseline and, for your review, vmreplay.guesses.yaml, and a workflow in .github/
 that, no command needs a flag in the repository. It then runs the scenarios that it wrote, and
 exits with 1 if one fails, or with 2 if the operator does not start.
 
-With --suites, or in a module without a main function, init builds nothing. It writes only a
-workflow. That runs the envtest suites, fails a pull request for the races that it adds, and
-searches all tests every night.
+With --suites, or in a module without a main function, init writes only a workflow. That
+runs the envtest suites, through your own make target if there is one, fails a pull request
+for the races that it adds, and searches all tests every night. init then runs the suites
+once as that workflow does, in a temporary copy, and exits with the code of that run.
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.
@@ -53,11 +55,13 @@ See docs/guides/ci.md.`,
 		a.CalmScreen(c.Name(), a.Out, o)
 		ctx, stop := a.UntilSignal()
 		defer stop()
-		if flag := cli.OtherFlag(c, []string{"suites", "branch", "verbose"}); onlySuites && flag != "" {
+		if flag := cli.OtherFlag(c, []string{"suites", "branch", "no-run", "verbose"}); onlySuites && flag != "" {
 			return fmt.Errorf("--suites: expected no flag about the operator, found --%s: remove one of the two", flag)
 		}
-		if branch != "" && !onlySuites {
-			return errors.New("--branch: expected --suites with this flag, found none")
+		for _, flag := range []string{"branch", "no-run"} {
+			if c.Flags().Changed(flag) && !onlySuites {
+				return fmt.Errorf("--%s: expected --suites with this flag, found none", flag)
+			}
 		}
 		setup, failed, err := initialize(ctx, o, folder, branch, onlySuites)
 		if ctx.Err() != nil {
@@ -80,14 +84,38 @@ See docs/guides/ci.md.`,
 			return err
 		}
 		a.Screen.Close("\n" + setup.Instructions())
-		return nil
+		if setup.Gate == "" || noRun {
+			return nil
+		}
+		return rehearse(ctx, a, setup)
 	})
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
 	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the workflow")
 	c.Flags().BoolVar(&onlySuites, "suites", false, "set up only the envtest suites, and do not build or run the operator")
 	c.Flags().StringVar(&branch, "branch", "", "with --suites: the branch that the module's pull requests go to (default: the default branch)")
+	c.Flags().BoolVar(&noRun, "no-run", false, "with --suites: only write the workflow, and do not run the suites")
 	c.Flags().BoolVarP(&a.Verbose, "verbose", "v", false, "also print each scenario and every guess")
 	return c
+}
+
+// rehearse runs the suites as the workflow will, and makes the result of that run the result of init.
+func rehearse(ctx context.Context, a *cli.App, setup *initcmd.InitSetup) error {
+	a.Pulse.Stop() // the run shows its own progress
+	code, err := setup.Rehearse(ctx, a.Scratch.UserEnviron(), a.Err)
+	if ctx.Err() != nil {
+		return a.Interrupted("the workflow is in place, but its command is not tried")
+	}
+	if err != nil || code == 0 {
+		return err
+	}
+	result := verdict.Unfinished
+	for _, known := range []verdict.ItemResult{verdict.Failed, verdict.Rejected} {
+		if known.Code().Int() == code {
+			result = known
+		}
+	}
+	a.Record.Set(cli.WholeCommand, result, "the workflow's command does not pass")
+	return nil
 }
 
 // initialize sets up the operator. It sets up only the suites if the user asks for that, or if the module has no operator.

@@ -64,8 +64,9 @@ func TestInitWithOnlySuites(t *testing.T) {
 	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/examples/suite")); err != nil {
 		t.Fatal(err)
 	}
-	const workflow, command = ".github/workflows/vmreplay.yaml", "vmreplay test --suites --strict"
-	expect(t, []string{"init", r.dir}, exitOK, "Commit "+workflow, command, "vmreplay test --suites --for 2m --base HEAD^", "vmreplay test --suites --for 15m")
+	const workflow, command = ".github/workflows/vmreplay.yaml", "vmreplay test --suites --strict -- make test"
+	expect(t, []string{"init", "--suites", "--no-run", r.dir}, exitOK, "Commit "+workflow, command,
+		"vmreplay test --suites --base HEAD^ -- make test", "vmreplay test --suites --for 15m -- make test")
 	text := r.read(workflow)
 	needsOperator := strings.Contains(text, "vmreplay run") || strings.Contains(text, "vmreplay diff")
 	if needsOperator || !strings.Contains(text, command) {
@@ -74,7 +75,8 @@ func TestInitWithOnlySuites(t *testing.T) {
 
 	r.write("main.go", "package main\n\nfunc main() {}\n")
 	before := r.files()
-	expect(t, []string{"init", "--suites", r.path("controller")}, exitOK, command)
+	expect(t, []string{"init", "--suites", "--no-run", r.path("controller")}, exitOK, command)
+	expect(t, []string{"init", "--no-run", r.dir}, exitBadInput, "--no-run: expected --suites")
 	expect(t, []string{"init", "--suites", "--kind", "Pass", r.dir}, exitBadInput, "found --kind")
 	expect(t, []string{"init", "--suites", t.TempDir()}, exitBadInput, "whose tests use envtest, found none")
 	expect(t, []string{"init", t.TempDir()}, exitBadInput, "found no main function")

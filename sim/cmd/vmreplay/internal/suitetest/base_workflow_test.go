@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// runStep runs a script of the workflow that init has written, with a smaller search.
+// runStep runs a script of the workflow that init has written, with a shorter night. The base is that of a pull request.
 func (c gatedRepository) runStep(name, temp string) testRun {
 	c.t.Helper()
 	var workflow struct {
@@ -27,10 +27,10 @@ func (c gatedRepository) runStep(name, temp string) testRun {
 		if step.Name != name {
 			continue
 		}
-		script := strings.NewReplacer("--for 2m", "--for 2m --budget 12", "--for 15m", "--for 2s").Replace(step.Run)
+		script := strings.Replace(step.Run, "--for 15m", "--for 2s", 1)
 		cmd := exec.Command("bash", "-eo", "pipefail", "-c", `vmreplay() { "$PROGRAM" "$@"; }; `+script)
 		cmd.Dir = filepath.Join(c.root, step.Dir)
-		cmd.Env = append(cmd.Environ(), "PROGRAM="+binary, "RUNNER_TEMP="+temp, "XDG_CACHE_HOME="+temp+"/cache",
+		cmd.Env = append(cmd.Environ(), "PROGRAM="+binary, "BASE=HEAD^", "MAKEFLAGS=", "RUNNER_TEMP="+temp, "XDG_CACHE_HOME="+temp+"/cache",
 			"GITHUB_STEP_SUMMARY="+temp+"/summary.md", "GITHUB_OUTPUT="+temp+"/output")
 		return testRun{cmd, c.t}
 	}
@@ -48,15 +48,20 @@ func (c gatedRepository) pullRequest() gatedRepository {
 	return clone
 }
 
-func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
+// newRunner returns the temporary folder of a runner, which has its own cache of vmreplay and shares that of Go.
+func newRunner(t *testing.T) string {
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("GOCACHE", strings.TrimSpace(string(goCache))) // the runner has a cache of its own
+	t.Setenv("GOCACHE", strings.TrimSpace(string(goCache)))
+	return t.TempDir()
+}
+
+func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
 	const gate = "Races that the pull request adds"
-	c, runner := storeRepository(t), t.TempDir()
-	vmreplay(t, c.module(), "init", "--suites").expect(exitOK)
+	c, runner := storeRepository(t), newRunner(t)
+	vmreplay(t, c.module(), "init").expect(exitOK, "The command passes in a fresh copy") // without a main function, --suites is implied
 	c.commit()
 	c.git("switch", "--create", "change")
 	c.edit("store/store.go", soundNow, racyNow)
@@ -65,7 +70,7 @@ func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
 	red := c.pullRequest()
 	red.runStep("Envtest suites", runner).expect(exitOK)
 	red.runStep(gate, runner).expect(exitFailed, `^::error file=op/store/store(_test)?\.go,line=\d\d,col=\d+,title=\./store%2C \w{8}%3A`)
-	if summary := contentOf(t, filepath.Join(runner, "summary.md")); !strings.Contains(summary, "1 new, 0 known") {
+	if summary := contentOf(t, filepath.Join(runner, "summary.md")); !strings.HasPrefix(summary, "1 new, ") {
 		t.Errorf("expected one new finding in the summary, found\n%s", summary)
 	}
 	red.runStep("Collect the findings", runner).expect(exitOK)
@@ -75,7 +80,19 @@ func TestTheWorkflowLeadsFromARedPullRequestToAGreenOne(t *testing.T) {
 	}
 	vmreplay(t, c.module(), "test", "--replay", uploaded[0]).expect(exitFailed, "Now has added nothing")
 
-	c.edit("store/store.go", racyNow, "s.add(name)")
+	// A merge queue that rebases puts several commits on its base, and the last one here changes no code.
+	c.edit("README.md", "words", "more words")
+	c.commit()
+	queue := gatedRepository{t, t.TempDir()}
+	queue.git("clone", c.root, ".")
+	queue.runStep(gate, runner).with("BASE="+strings.TrimSpace(c.git("rev-parse", "main"))).expect(exitFailed, `new.* "TestNow" fails`)
+
+	c.edit("store/store.go", racyNow, soundNow)
+	c.edit("README.md", "more words", "words")
+	c.commit()
+	c.pullRequest().runStep(gate, runner).expect(exitOK, "The change is empty")
+
+	c.edit("store/store.go", soundNow, "s.add(name)")
 	c.commit()
 	green := c.pullRequest()
 	green.runStep(gate, runner).expect(exitOK)

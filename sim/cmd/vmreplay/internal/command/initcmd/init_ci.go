@@ -16,19 +16,20 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/semver"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/initcmd/testtarget"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/buildfiles"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 //go:embed setup.txt
@@ -41,15 +42,15 @@ type InitSetup struct {
 	Run, Test, Diff string
 	// Search looks for bugs in all of the code.
 	Search string
-	// Gate searches the suites for the races that a pull request adds, in a merge commit. It is empty if Diff is set. Otherwise the
-	// workflow also runs Search every night.
+	// Gate searches the suites for the races that a pull request adds, once a template has added --base. It is empty if Diff
+	// is set. Otherwise the workflow also runs Search every night.
 	Gate string
 	// HasSuites reports that the module has an envtest suite.
 	HasSuites bool
-	// Variables are those that the module's Makefile gives to its tests.
-	Variables buildfiles.TestVariables
-	// Targets are those of the Makefile that may create files for the tests.
-	Targets []string
+	// HasSubmodules reports that the git repository has submodules.
+	HasSubmodules bool
+	// Make names the targets of the module's Makefile that the commands for suites wrap.
+	Make testtarget.TargetChoice
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
 	// findings, which fail even if the baseline accepts them.
 	Scenarios string
@@ -74,6 +75,8 @@ type InitSetup struct {
 
 	// root is the root of the git repository.
 	root string
+	// command is what Test, and for suites also Gate and Search, have in common.
+	command suiteCommand
 }
 
 func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
@@ -105,43 +108,27 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 // suitesSetup returns the setup that runs only the suites of a module, with commands that start in dir.
 func suitesSetup(ctx context.Context, dir, module string) *InitSetup {
 	root := render.RepositoryRoot(dir)
-	suites := packages.SelectSuites(ctx, module)
-	test := testCommand(run.SeenFrom(dir, module), suites)
-	return &InitSetup{
-		Test:      test,
-		Search:    strings.Replace(test, " --strict", " --for 15m", 1),
-		Gate:      strings.Replace(test, " --strict", " --for 2m --base HEAD^", 1),
-		HasSuites: len(suites) > 0,
-		Variables: buildfiles.TestVariablesOf(module),
-		Targets:   buildfiles.TargetsBeforeTests(module),
-		Dir:       run.SeenFrom(root, dir),
-		Go:        goRelease(module),
-		Version:   ownVersion(),
-		GoMod:     run.SeenFrom(root, filepath.Join(module, "go.mod")),
-		Branches:  defaultBranches(ctx, dir),
-		root:      root,
+	selections := packages.SelectSuites(ctx, module)
+	s := &InitSetup{
+		HasSuites:     len(selections) > 0,
+		HasSubmodules: userfile.Exists(filepath.Join(root, ".gitmodules")),
+		Dir:           run.SeenFrom(root, dir),
+		Go:            goRelease(module),
+		Version:       ownVersion(),
+		GoMod:         run.SeenFrom(root, filepath.Join(module, "go.mod")),
+		Branches:      defaultBranches(ctx, dir),
+		root:          root,
 	}
-}
-
-// testCommand returns the command that runs the suites of the module in a folder. Each selection holds arguments of go test.
-func testCommand(folder string, selections [][]string) string {
-	command := "vmreplay test"
-	inFolder := ""
-	if folder != "." {
-		inFolder = scenariofiles.ShellArgs([]string{"-C", folder})
+	var strict []string // without a suite, --strict would always fail
+	if s.HasSuites {
+		strict = []string{"--strict"}
+		s.Make = testtarget.Choose(module, suitesOf(ctx, module))
 	}
-	switch len(selections) {
-	case 0: // --strict would always fail
-		return command + inFolder + " --suites ./..."
-	case 1:
-		return command + inFolder + " --suites --strict" + scenariofiles.ShellArgs(selections[0])
-	}
-	// One vmreplay test sees all builds, and so knows whether any of them has replayed a saved finding.
-	var steps []string
-	for _, args := range selections {
-		steps = append(steps, "go test"+inFolder+scenariofiles.ShellArgs(args))
-	}
-	return command + " --suites --strict -- sh -c " + shellword.Quote(strings.Join(steps, "; "))
+	s.command = commandFor(run.SeenFrom(dir, module), s.Make, selections)
+	s.Test = s.command.line(strict...)
+	s.Search = s.command.line("--for", "15m")
+	s.Gate = s.command.line()
+	return s
 }
 
 // defaultBranches returns the default branch of the remote "origin", or the usual names if git does not know it.
@@ -186,7 +173,7 @@ func (s *InitSetup) fill(text string) string {
 	withFlags := func(flags, command string) string {
 		return strings.Replace(command, " --suites", " --suites "+flags, 1)
 	}
-	functions := template.FuncMap{"expression": expression, "quote": shellword.Quote, "join": strings.Join, "withFlags": withFlags}
+	functions := template.FuncMap{"expression": expression, "quote": shellword.Quote, "withFlags": withFlags}
 	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(functions).Parse(text))
 	if err := parsed.Execute(&b, s); err != nil {
 		panic(fmt.Sprint("cannot render a template of vmreplay init: ", err))

@@ -12,13 +12,19 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/initcmd/testtarget"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 )
 
 type workflowStep struct {
 	ID, If, Uses, Run string
 	Dir               string `json:"working-directory"`
 	Env               map[string]string
-	With              struct{ Path, Key string }
+	With              struct {
+		Path, Key, Submodules string
+		Depth                 any `json:"fetch-depth"`
+	}
 }
 
 // workflowSteps returns the steps of the workflow that init writes.
@@ -54,12 +60,12 @@ func TestWorkflowSavesWhatItRestores(t *testing.T) {
 
 func TestWorkflowSavesTheBuildAfterAFinding(t *testing.T) {
 	const last = "check() { return $CODE; }; check"
-	t.Run("with an operator", func(t *testing.T) { checkSavesTheBuild(t, &InitSetup{Diff: last, Dir: "op"}) })
-	t.Run("with only suites", func(t *testing.T) { checkSavesTheBuild(t, &InitSetup{Test: last, HasSuites: true, Dir: "op"}) })
+	t.Run("with an operator", func(t *testing.T) { checkSavesTheBuild(t, &InitSetup{Diff: last, Dir: "op"}, "built=true\n") })
+	t.Run("with only suites", func(t *testing.T) { checkSavesTheBuild(t, &InitSetup{Test: last, HasSuites: true, Dir: "op"}, "") })
 }
 
-func checkSavesTheBuild(t *testing.T, s *InitSetup) {
-	for code, want := range []string{"built=true\n", "built=true\n", ""} {
+func checkSavesTheBuild(t *testing.T, s *InitSetup, withoutVerdict string) {
+	for code, want := range []string{"built=true\n", "built=true\n", "", withoutVerdict} {
 		steps := workflowSteps(t, s)
 		check, save := steps[len(steps)-2], steps[len(steps)-1]
 		output := filepath.Join(t.TempDir(), "output")
@@ -75,27 +81,28 @@ func checkSavesTheBuild(t *testing.T, s *InitSetup) {
 	}
 }
 
-func TestWorkflowHasTheVariablesOfTheMakefile(t *testing.T) {
-	s := &InitSetup{Test: "vmreplay test ./...", Dir: "op"}
-	s.Variables.Fixed = map[string]string{"ON": "1: yes"}
-	s.Variables.Computed = []string{"CRDS"}
-	steps := workflowSteps(t, s)
-	if suites := steps[len(steps)-2]; suites.Env["ON"] != "1: yes" || suites.Dir != "op" {
-		t.Errorf("want the variable in the step of the suites, got %+v", suites)
+func TestOnlyTheNightSavesTheMemoryThatAPullRequestReads(t *testing.T) {
+	steps := workflowSteps(t, &InitSetup{Gate: "vmreplay test --suites ./...", Dir: "."})
+	restore := slices.IndexFunc(steps, func(s workflowStep) bool { return s.ID == "searches" })
+	gate := slices.IndexFunc(steps, func(s workflowStep) bool { return strings.Contains(s.Run, "--base") })
+	save := slices.IndexFunc(steps, func(s workflowStep) bool { return strings.Contains(s.With.Key, "steps.searches.") })
+	if restore > gate || steps[restore].If != "github.event_name != 'push'" {
+		t.Errorf("expected the memory before the gate, found %+v", steps[restore])
 	}
-	if got := s.Instructions(); !strings.Contains(got, "  ON='1: yes' vmreplay test ./...\n\nYour Makefile also computes CRDS. ") {
-		t.Errorf("want both variables in\n%s", got)
+	if !strings.Contains(steps[save].If, "&& github.event_name == 'schedule' &&") {
+		t.Errorf("expected only the night to save, found %+v", steps[save])
 	}
 }
 
-func TestWorkflowCreatesTheFilesOfTheSuitesFirst(t *testing.T) {
-	s := &InitSetup{Test: "vmreplay test ./...", Dir: "op", Targets: []string{"crds", "charts"}}
-	steps := workflowSteps(t, s)
-	if before := steps[len(steps)-3]; before.Run != "make crds charts" || before.Dir != "op" {
-		t.Errorf("want the targets in the step before the suites, got %+v", before)
-	}
-	if got := s.Instructions(); !strings.Contains(got, "  make crds charts\n  vmreplay test ./...\n") {
-		t.Errorf("want the targets before the tests in\n%s", got)
+func TestWorkflowServesAMergeQueueAndSubmodules(t *testing.T) {
+	for _, s := range []*InitSetup{{Gate: "gate"}, {Diff: "diff"}} {
+		if text := s.fill(workflowText); !strings.Contains(text, "\n  merge_group: ") {
+			t.Errorf("expected the event merge_group in\n%s", text)
+		}
+		s.HasSubmodules = true
+		if checkout := workflowSteps(t, s)[0].With; checkout.Submodules != "recursive" || checkout.Depth != 0.0 {
+			t.Errorf("expected the submodules with their history, found %+v", checkout)
+		}
 	}
 }
 
@@ -115,11 +122,22 @@ func TestWorkflowRunsOnTheDefaultBranch(t *testing.T) {
 
 func TestTheCommandForSuites(t *testing.T) {
 	for want, selections := range map[string][][]string{
-		"vmreplay test -C op --suites ./...":                                                           nil,
+		"vmreplay test -C op --suites --strict ./...":                                                  nil,
 		"vmreplay test -C op --suites --strict -tags slow ./...":                                       {{"-tags", "slow", "./..."}},
 		"vmreplay test --suites --strict -- sh -c 'go test -C op ./...; go test -C op -tags slow ./a'": {{"./..."}, {"-tags", "slow", "./a"}},
 	} {
-		if got := testCommand("op", selections); got != want {
+		if got := commandFor("op", testtarget.TargetChoice{}, selections).line("--strict"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	for want, leftOut := range map[string][]*inventory.TestBinary{
+		"vmreplay test --suites -- make -C op unit": nil,
+		"vmreplay test --suites -- sh -c 'make -C op unit && go test -C op ./a ./c && go test -C op -tags slow ./b'": {
+			{Dir: "a"}, {Dir: "b", Tags: []string{"slow"}}, {Dir: "c"},
+		},
+	} {
+		choice := testtarget.TargetChoice{Targets: []string{"unit"}, LeftOut: leftOut}
+		if got := commandFor("op", choice, [][]string{{"./..."}}).line(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

@@ -25,6 +25,8 @@ func pathsOf(root, module string) (patterns []string) {
 		case name == ".":
 			return nil
 		case !filepath.IsLocal(name):
+		case isRepository(path): // git shows a new commit of a submodule as a change of the folder's own name
+			patterns = append(patterns, pattern, pattern+"/**")
 		case userfile.CheckFolder(path) == nil:
 			patterns = append(patterns, pattern+"/**")
 		default:

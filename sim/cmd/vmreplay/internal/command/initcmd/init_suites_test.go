@@ -15,10 +15,10 @@ func TestTheWorkflowOfAMonorepoRunsForWhatItsSuitesUse(t *testing.T) {
 		"ops/[a]/go.mod":        "module example.com/a\n\nreplace example.com/api => ../../api\n\nreplace example.com/far => ../../../far\n",
 		"ops/[a]/suite_test.go": "package a\nimport \"example.com/docs\"\nvar crds = filepath.Join(\"..\", \"..\", \"charts\", \"crds\")\n",
 		"ops/b/go.mod":          "module example.com/b\n\nreplace example.com/root => ../..\n",
-		"api/go.mod":            "", "charts/crds/a.yaml": "", "docs/index.md": "", "vmreplay.yaml": "",
+		"api/go.mod":            "", "charts/crds/a.yaml": "", "charts/.git": "", "docs/index.md": "", "vmreplay.yaml": "",
 	})
 	s := &InitSetup{root: root, Dir: "ops/[a]", Gate: "gate", Branches: "main", Paths: pathsOf(root, filepath.Join(root, "ops/[a]"))}
-	if want := []string{"api/**", "charts/**", `ops/\[a\]/**`, "vmreplay.yaml"}; !slices.Equal(s.Paths, want) {
+	if want := []string{"api/**", "charts", "charts/**", `ops/\[a\]/**`, "vmreplay.yaml"}; !slices.Equal(s.Paths, want) {
 		t.Errorf("expected %q, found %q", want, s.Paths)
 	}
 	if text := s.fill(workflowText); strings.Count(text, `"vmreplay.yaml", "`+s.WorkflowFile()+`"]`) != 2 {
@@ -62,7 +62,10 @@ func TestAModuleOnAnotherBranch(t *testing.T) {
 		if strings.Contains(text, "again with --branch "+c.hint) != (c.hint != "") || strings.Contains(s.fill(workflowText), "v2") {
 			t.Errorf("%+v: expected a guessed branch only in a hint, found\n%s", c, text)
 		}
-		for _, part := range []string{`    branches: ["` + c.want + `"]`, `push: {branches: ["` + c.want + `"]}`, `'schedule' && '` + c.want + `' || ''`, "the default branch has the same file"} {
+		for _, part := range []string{
+			`    branches: ["` + c.want + `"]`, `push: {branches: ["` + c.want + `"]}`, `merge_group: {branches: ["` + c.want + `"]}`,
+			`'schedule' && '` + c.want + `' || ''`, "the default branch has the same file",
+		} {
 			if strings.Contains(text, part) != (c.want != "") {
 				t.Errorf("%+v: expected %s only for another branch, found\n%s", c, part, text)
 			}
