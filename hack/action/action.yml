@@ -20,7 +20,9 @@ inputs:
     description: The folder in which the command runs, relative to the workspace.
     default: .
   cache:
-    description: Whether to restore and save the builds of vmreplay and of your operator, and the memory of "test --for".
+    description: >-
+      Whether to restore and save the builds of vmreplay and of your operator, and the memory of "test --for".
+      "test --base" only restores that memory.
     default: "true"
   version:
     description: The release tag, commit or branch of vmreplay to install. The default is the revision of this action.
@@ -103,7 +105,8 @@ runs:
       env:
         RUN: ${{ inputs.run }}
         ARGS: ${{ inputs.args }}
-        SCOPE: ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }} ${{ inputs.working-directory }}
+        FOLDER: ${{ inputs.working-directory }}
+        SCOPE: ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }}
       run: '"$GITHUB_ACTION_PATH/searches.sh"'
     - if: steps.searches.outputs.key
       uses: actions/cache/restore@v6
@@ -126,7 +129,7 @@ runs:
       with:
         path: ${{ steps.go.outputs.paths }}
         key: ${{ steps.go.outputs.key }}
-    - if: ${{ !cancelled() && steps.searches.outputs.key }}
+    - if: ${{ !cancelled() && steps.searches.outputs.save }}
       uses: actions/cache/save@v6
       with:
         path: ${{ steps.settings.outputs.cache }}/searches

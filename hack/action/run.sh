@@ -29,7 +29,7 @@ vmreplay() {
   done <<<"${ARGS:-}"
   own=" $* "
   own="${own%% -- *} " # the rest is a wrapped command, such as gotestsum --format dots
-  if [[ ($1 == diff || $1 == test && $own =~ \ --(for|budget)[\ =]) && ! $own =~ \ --(format|report)[\ =] ]]; then
+  if [[ ($1 == diff || $1 == test && $own =~ \ --(for|budget|base)[\ =]) && ! $own =~ \ --(format|report)[\ =] ]]; then
     set -- "$1" --format summary --report github "${@:2}"
   fi
   if [[ ${SUMMARY:-true} == false || -z ${GITHUB_STEP_SUMMARY:-} ]]; then

@@ -50,6 +50,8 @@ step() {
   fake vmreplay 'echo "$*"'
   step run.sh RUN='test --for 1m -- gotestsum --format dots'
   assert_output "test --format summary --report github --for 1m -- gotestsum --format dots"
+  step run.sh RUN='test --base main ./...'
+  assert_output "test --format summary --report github --base main ./..."
   local command
   for command in 'test ./...' 'test --budget 9 --format json' 'test -- ./check --for all'; do
     step run.sh RUN="$command"
@@ -83,16 +85,32 @@ step() {
   step searches.sh SCOPE=night RUN='test --for 1m ./...' GITHUB_RUN_ID=7
   prefix=$(value_of prefix)
   assert_regex "$(value_of key)" "^${prefix}7-1-"
+  assert_equal "$(value_of save)" true
   step searches.sh SCOPE=night RUN='test --seed 2' ARGS=$'--for\n2m' GITHUB_RUN_ID=8
   assert_regex "$(value_of key)" "^${prefix}8-1-"
   step searches.sh SCOPE=other RUN='test --for=1m' GITHUB_RUN_ID=8
   assert_regex "$(value_of prefix)" '^vmreplay-searches-'
   assert_not_equal "$(value_of prefix)" "$prefix"
-  for command in 'test ./...' 'test --for 1m --budget 9' 'test --for 1m --base main' 'test -- ./check --for all' 'try --for 1m'; do
+  for command in 'test ./...' 'test --for 1m --budget 9' 'test --budget 9 --base main' 'test -- ./check --for all' 'try --for 1m'; do
     step searches.sh SCOPE=night RUN="$command" GITHUB_RUN_ID=9
     assert_exit 0
     assert [ ! -s output ]
   done
+}
+
+@test "the action's gate reads the memory of another job in its folder, and saves none" {
+  export GITHUB_RUN_ATTEMPT=1 GITHUB_RUN_ID=7
+  value_of() { sed -n "s/^$1=//p" output; }
+  local night
+  step searches.sh FOLDER=op SCOPE=night RUN='test --for 15m ./...'
+  night=$(value_of key)
+  step searches.sh FOLDER=op SCOPE=gate RUN='test --base main -- make test'
+  assert_regex "$(value_of prefix)" '^vmreplay-searches-.'
+  assert_regex "$night" "^$(value_of prefix)"
+  assert_equal "$(value_of save)" ''
+  step searches.sh FOLDER=other SCOPE=gate RUN='test --for 1m --base main'
+  refute_regex "$night" "^$(value_of prefix)"
+  assert_equal "$(value_of save)" ''
 }
 
 @test "the key of Go's caches changes with the dependencies, the command and build flags, not with the code or other flags" {
