@@ -11,8 +11,8 @@ import (
 )
 
 // A TestLack is what the simulation has refused a test, and go test might not have. Such a test has no verdict unless it passes.
-// Nor does a pass count if the machine listens at a refused address, because the test has then taken another path than under go test,
-// or if a control run on a real clock does not confirm it.
+// Nor does a pass count if the test may have taken another path than under go test, or if a control run on a real clock does not
+// confirm it.
 type TestLack struct {
 	// Test is the zero value for what runs outside the tests, such as TestMain.
 	Test      wire.Test
@@ -33,15 +33,17 @@ var lacks = []struct {
 	{wire.NoNetwork, "refused to reach *, because a simulated suite has no network"},
 	{wire.ForeignAddress, "refused to listen on *, because a simulated suite lacks the addresses of your machine"},
 	{wire.SharedPort, "refused to listen on *, because only loopback addresses can share a port in a simulated suite"},
+	{wire.BusyPort, "let it listen on *, which go test would not, because another process of this machine listens there"},
 	{wire.PortTaken, "refused started programs the suite's port *"},
 	{wire.NoDescriptor, "refused *, because a simulated socket has no descriptor"},
 	{wire.LastingOrphan, "refused to wait any longer for *, which a started program has left running"},
 	{wire.EarlyClock, "refused a certificate that is valid from *, because the suite's clock is earlier"},
 	{wire.ProgramPort, "refused to reach *, where a started program may listen, because that needs namespaces, the address 127.0.0.1 and a program that still runs"},
 	{wire.ConnType, "refused a connection of the type *, because a simulated one has its own type, with the methods CloseRead and CloseWrite"},
+	{wire.ConnTypeCheck, "given it a simulated connection, which has its own type and so fails the check *"},
 	{wire.DateDecides, "started its clock at midnight, and the result is the opposite at the present time of day"},
-	{wire.ComputingDecides, "let its computing take no time, and the result is the opposite if computing takes time"},
-	{wire.ComputingUnchecked, "let its computing take no time, and no control run could repeat it on a real clock"},
+	{wire.ComputingDecides, "let * take no time, and the result is the opposite if that time counts"},
+	{wire.ComputingUnchecked, "let * take no time, and no control run could repeat the test on a real clock"},
 }
 
 func isLack(r wire.Remark) bool {
@@ -53,9 +55,18 @@ func isLack(r wire.Remark) bool {
 	return false
 }
 
-// WithLack appends a TestLack with those of its remarks that are lacks, unless there are none.
+// changesPath reports whether a remark shows that a test may have taken another path than under go test, without any error.
+func changesPath(r wire.Remark) bool {
+	return r.Kind == wire.HiddenListener || r.Kind == wire.ConnTypeCheck
+}
+
+// WithLack appends a TestLack with those of its remarks that put its result in doubt, unless there are none.
 func WithLack(all []TestLack, l TestLack) []TestLack {
-	l.Remarks = slices.DeleteFunc(slices.Clone(l.Remarks), func(r wire.Remark) bool { return !isLack(r) })
+	raisesDoubt := isLack
+	if l.HasPassed {
+		raisesDoubt = changesPath
+	}
+	l.Remarks = slices.DeleteFunc(slices.Clone(l.Remarks), func(r wire.Remark) bool { return !raisesDoubt(r) })
 	if len(l.Remarks) == 0 {
 		return all
 	}
@@ -137,8 +148,12 @@ func (r *SuiteResult) LackOf(test wire.Test) string {
 			continue
 		}
 		named := strings.Join(slices.Compact(slices.Sorted(slices.Values(subjects))), ", ")
-		if l.kind == wire.NoNetwork {
+		switch l.kind {
+		case wire.NoNetwork:
 			named = Unreachable(remarks)
+		case wire.ComputingDecides, wire.ComputingUnchecked:
+			named = r.describeFreeWork()
+		default:
 		}
 		return "vmreplay has " + strings.Replace(l.text, "*", named, 1)
 	}
@@ -146,6 +161,14 @@ func (r *SuiteResult) LackOf(test wire.Test) string {
 		return "vmreplay has built the suite without " + missing.Names()
 	}
 	return ""
+}
+
+// describeFreeWork names what takes real time under go test, and has taken no virtual time in the run.
+func (r *SuiteResult) describeFreeWork() string {
+	if r.StartedPrograms() {
+		return "its started programs and its computing"
+	}
+	return "its computing"
 }
 
 // RemedyFor says how a test that has lacked something can get a verdict.
@@ -157,13 +180,16 @@ func (r *SuiteResult) RemedyFor(test wire.Test, noCluster bool) string {
 	if !needsMoreThanDate {
 		return "pass --date now"
 	}
+	if remarks := r.lacksOf(test); len(Subjects(remarks, wire.BusyPort)) == len(remarks) {
+		return "stop that process if the test needs a free port, or, " + HowToLeaveSimulation(noCluster)
+	}
 	return "leave the test out with a filter such as -skip, or, " + HowToLeaveSimulation(noCluster)
 }
 
 // HowToLeaveSimulation says how a suite, which may have no cluster, runs as under go test.
 func HowToLeaveSimulation(noCluster bool) string {
 	if noCluster {
-		return "to run this package as an ordinary test, leave it out of --simulate and of the key simulate in vmreplay.yaml"
+		return "to run this package as an ordinary test, omit --simulate and do not list the package under simulate in vmreplay.yaml"
 	}
 	return "to run this package on real envtest, list it under realEnvtest in vmreplay.yaml"
 }

@@ -68,6 +68,7 @@ type driver struct {
 
 func newDriver(c *suite.Invocation, roles map[string]coordinator.Role, entries journal) *driver {
 	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
+	d.progress.typeChecks = typeChecksOf(c)
 	d.journal = entries
 	d.journalEnd = math.MaxInt64
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value

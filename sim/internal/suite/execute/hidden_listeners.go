@@ -15,7 +15,7 @@ import (
 // suite may retry a connection thousands of times. A later reading finds a server that a started program has had Docker start.
 const tableLifetime = 100 * time.Millisecond
 
-// A listenerWatch turns the addresses that a suite was refused into remarks, according to what the real machine has there.
+// A listenerWatch turns the addresses that a suite was refused or listens at into remarks, according to what the real machine has there.
 type listenerWatch struct {
 	table *listeners.SocketTable
 	// readAt is the real time at which table was made.
@@ -46,6 +46,14 @@ func (w *listenerWatch) observe(news *wire.SocketNews, p *progress) {
 	}
 	for _, port := range news.Served { // the test was waiting for a server of its own
 		p.withdraw(w.hiddenPorts[port])
+	}
+	for _, address := range news.Bound {
+		if w.currentTable().IsTaken(address) {
+			p.remark(wire.Remark{Kind: wire.BusyPort, Subject: describeSocket(address)})
+		}
+	}
+	for _, remark := range news.Connections {
+		p.remark(remark)
 	}
 }
 

@@ -20,6 +20,8 @@ type progress struct {
 	retries laterPasses
 	// setUpRemarks are those from outside all tests, and from Ginkgo's set-up.
 	setUpRemarks []wire.Remark
+	// typeChecks returns the places at which the suite's source asks a connection for its type.
+	typeChecks func() []typeCheck
 }
 
 // An activeTest has begun and not ended.
@@ -109,17 +111,24 @@ func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 	default:
 		p.Counts.Skipped++
 	}
-	failsItself := end.State == wire.Failed && !a.partFailed
-	skipsItself := end.State == wire.Skipped && began
-	if end.State == wire.Passed && suite.HidesListener(p.remarksBefore(a)) {
+	p.noteLack(a, end, began)
+}
+
+// noteLack records what the simulation has denied a test that has ended, if that may have decided its result.
+func (p *progress) noteLack(a *activeTest, end wire.TestProgress, began bool) {
+	switch {
+	case end.State == wire.Passed:
 		p.Lacks = suite.WithLack(p.Lacks, suite.TestLack{Test: a.Test, HasPassed: true, Remarks: p.remarksBefore(a)})
-	}
-	if !failsItself && !skipsItself {
-		return
-	}
-	lack := suite.WithLack(nil, suite.TestLack{Test: a.Test, IsSkipped: skipsItself, Remarks: p.remarksBefore(a)})
-	if lack != nil && (failsItself || !skipsAnyway(end.Skip)) {
-		p.Lacks = append(p.Lacks, lack...)
+	case end.State == wire.Failed && !a.partFailed:
+		p.Lacks = suite.WithLack(p.Lacks, suite.TestLack{Test: a.Test, Remarks: p.remarksBefore(a)})
+	case end.State == wire.Skipped && began:
+		// The set-up may serve metrics on a port that is busy on the developer's machine, which is no reason to doubt every skip.
+		isBusyForOthers := func(r wire.Remark) bool { return r.Kind == wire.BusyPort && !slices.Contains(a.ownRemarks, r) }
+		remarks := slices.DeleteFunc(p.remarksBefore(a), isBusyForOthers)
+		lack := suite.WithLack(nil, suite.TestLack{Test: a.Test, IsSkipped: true, Remarks: remarks})
+		if lack != nil && !skipsAnyway(end.Skip) {
+			p.Lacks = append(p.Lacks, lack...)
+		}
 	}
 }
 
@@ -144,7 +153,7 @@ func (p *progress) remarksBefore(a *activeTest) []wire.Remark {
 			remarks = append(remarks, outer.ownRemarks...)
 		}
 	}
-	return remarks
+	return p.withTypeChecks(a.Test, remarks)
 }
 
 // isInnermost reports whether a test runs, and none of its parts does.
@@ -232,7 +241,7 @@ func (p *progress) result() *suite.SuiteResult {
 			r.Lacks = suite.WithLack(r.Lacks, suite.TestLack{Test: a.Test, Remarks: p.remarksBefore(a)})
 		}
 	}
-	r.Lacks = suite.WithLack(r.Lacks, suite.TestLack{Remarks: p.setUpRemarks})
+	r.Lacks = suite.WithLack(r.Lacks, suite.TestLack{Remarks: p.withTypeChecks(wire.Test{}, p.setUpRemarks)})
 	switch {
 	case p.end == nil:
 		r.Ending = suite.Crashed

@@ -39,6 +39,35 @@ func TestASkipOrAFailureIsBlamedOnlyOnItsOwnDialsAndItsSetUp(t *testing.T) {
 	}
 }
 
+func TestABusyPortIsBlamedForAFailureAndForTheSkipOfItsListener(t *testing.T) {
+	for _, c := range []struct {
+		end                 wire.TestState
+		isInSetUp, isBlamed bool
+	}{
+		{end: wire.Passed},
+		{end: wire.Passed, isInSetUp: true},
+		{end: wire.Failed, isBlamed: true},
+		{end: wire.Failed, isInSetUp: true, isBlamed: true},
+		{end: wire.Skipped, isBlamed: true},
+		{end: wire.Skipped, isInSetUp: true},
+	} {
+		var p progress
+		busy := wire.Remark{Kind: wire.BusyPort, Subject: ":8080"}
+		test := wire.Test{Kind: wire.GoTest, Name: "TestA"}
+		if c.isInSetUp {
+			p.remark(busy)
+		}
+		p.observe(wire.TestProgress{Test: test, State: wire.Running})
+		if !c.isInSetUp {
+			p.remark(busy)
+		}
+		p.observe(wire.TestProgress{Test: test, State: c.end})
+		if isBlamed := p.LackOf(test) != ""; isBlamed != c.isBlamed {
+			t.Errorf("%+v: found the lacks %v", c, p.Lacks)
+		}
+	}
+}
+
 func TestARefusalInTheSetUpIsNotBlamedForASkipThatHappensAnyway(t *testing.T) {
 	const ifShort = `func TestA(t *testing.T) { t.Parallel(); if testing.Short() { t.Skip() } }`
 	for _, c := range []struct {

@@ -35,7 +35,7 @@ func runPlain(ctx context.Context, t *testing.T, c suite.Invocation, tempDir str
 		return first, nil
 	}
 	fmt.Fprintf(c.Stderr, "\nvmreplay: the suite starts again with real randomness, because %s, "+
-		"and anyone can compute the keys and passwords that it has drawn from the seed\n", reason)
+		"and anyone can compute the keys and passwords that it has drawn from the seed; its results so far are discarded\n", reason)
 	c.HasRealSecrets = true
 	r, _, err := runOnce(ctx, t, c, tempDir)
 	if err == nil && r.Passed() && len(first.Failures) > 0 {

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -97,7 +98,7 @@ func (s *PlainSummary) countTests(all session.GoTestRecord) string {
 		text += fmt.Sprintf(", %d only listed by a dry run", listed)
 	}
 	if tests.NoVerdict > 0 {
-		text += fmt.Sprintf(", %d unfinished", tests.NoVerdict)
+		text += fmt.Sprintf(", %d without a verdict", tests.NoVerdict)
 	}
 	if tests.NotStarted > 0 {
 		text += fmt.Sprintf(", %d never started", tests.NotStarted)
@@ -109,20 +110,27 @@ func (s *PlainSummary) countTests(all session.GoTestRecord) string {
 }
 
 // reasonsOf returns the reasons for an exit code other than 0. A failed test has none, because its own output is the reason.
-// Beside such a test, the reasons name those without a verdict, whose output may look like a failure too.
+// Beside such a test, or one that never started, the reasons name those without a verdict. Their output may look like a failure too,
+// and their crash may have kept the others from starting. Only the first few reasons are given in full, and a last line counts the rest.
 func reasonsOf(record *verdict.Record) (reasons []string) {
 	const limit = 3
 	decisive := record.Result()
+	showsUnfinished := decisive == verdict.Failed || decisive == verdict.NotStarted
 	objections := record.Objections()
+	var names []string // of the item with each reason
 	for _, e := range objections {
-		isBesideFailure := decisive == verdict.Failed && e.Result == verdict.Unfinished
-		isShown := e.Result == decisive || isBesideFailure
+		isBesideWorse := showsUnfinished && e.Result == verdict.Unfinished
+		isShown := e.Result == decisive || isBesideWorse
 		if isShown && e.Reason != "" && !slices.Contains(reasons, e.Reason) {
 			reasons = append(reasons, e.Reason)
+			names = append(names, cmp.Or(e.Name, e.Group, "the command"))
 		}
 	}
 	if reasons == nil && decisive == verdict.NotStarted && len(objections) > 0 {
 		return []string{"no verdict: " + objections[0].Explain()}
 	}
-	return reasons[:min(len(reasons), limit)]
+	if len(reasons) <= limit+1 { // a last line in place of one reason would save no line
+		return reasons
+	}
+	return append(reasons[:limit], fmt.Sprintf("and %d more: %s", len(reasons)-limit, render.Listed(names[limit:])))
 }

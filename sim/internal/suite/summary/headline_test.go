@@ -69,3 +69,32 @@ func TestTheHeadlineAndTheReportsFollowTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryTestWithoutAVerdictIsCounted(t *testing.T) {
+	r := suite.SuiteResult{Remarks: []wire.Remark{{Kind: wire.StartedProgram, Subject: "git"}}}
+	for _, name := range []string{"TestA", "TestB", "TestC", "TestD", "TestE"} {
+		test := wire.Test{Kind: wire.GoTest, Name: name}
+		r.Successes = append(r.Successes, test)
+		r.Lacks = append(r.Lacks, suite.TestLack{Test: test, HasPassed: true, Remarks: []wire.Remark{{Kind: wire.ComputingDecides}}})
+	}
+	s := summaryOf(r)
+	if headline := s.Headline(); !strings.HasSuffix(headline, "0 skipped, 5 without a verdict") {
+		t.Errorf("expected five tests without a verdict, found %q", headline)
+	}
+	reasons := reasonsOf(s.Verdict)
+	if len(reasons) != 4 || reasons[3] != "and 2 more: TestD, TestE" {
+		t.Fatalf("expected three reasons and a count of the others, found %q", reasons)
+	}
+	if !strings.Contains(reasons[0], "let its started programs and its computing take no time") {
+		t.Errorf("expected the reason to name the programs, found %q", reasons[0])
+	}
+}
+
+func TestACrashWithoutAVerdictKeepsItsReasonBesideLaterTests(t *testing.T) {
+	both := []wire.Test{{Kind: wire.GoTest, Name: "TestFirst"}, {Kind: wire.GoTest, Name: "TestSecond"}}
+	r := suite.SuiteResult{Ending: suite.Crashed, ExitCode: 2, Planned: both, Begun: both[:1], Unfinished: both[:1]}
+	r.Lacks = []suite.TestLack{{Test: both[0], Remarks: []wire.Remark{{Kind: wire.DateDecides}}}}
+	if reasons := reasonsOf(summaryOf(r).Verdict); len(reasons) != 1 || !strings.HasSuffix(reasons[0], "pass --date now") {
+		t.Errorf("expected the reason of the crash with its remedy, found %q", reasons)
+	}
+}

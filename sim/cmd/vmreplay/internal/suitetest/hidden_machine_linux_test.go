@@ -74,6 +74,10 @@ func TestARefusedListenerOfTheMachineLeavesNoVerdict(t *testing.T) {
 	at("tcp", "127.0.0.2:"+port, "Returns|AsksAProgram").expect(exitOK, `1 passed, 0 failed, 1 skipped`)
 	at("tcp", tcp, "AwaitsOwnListener").expect(exitOK)
 	at("tcp", tcp, "AwaitsOwnProgram").expect(exitOK)
+
+	at("tcp", ":"+port, "ThePort").expect(exitInconclusive, `1 passed, 0 failed, 0 skipped, 1 without a verdict`,
+		`TestFindsThePortBusy fails .* let it listen on :`+port+`, .* stop that process`)
+	at("tcp", "127.0.0.2:"+port, "FindsThePortBusy").expect(exitFailed)
 }
 
 // namesIn returns the names in a folder, with N for each number.

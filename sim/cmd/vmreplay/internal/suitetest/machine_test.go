@@ -150,7 +150,7 @@ func TestASkipAfterARefusedConnectionIsNoVerdict(t *testing.T) {
 		return simulatedPackage(t, "./testdata/skipsoffline", "-run="+tests).with("MOCK_ADDRESS=" + address)
 	}
 	for range 2 { // the server may have stopped by the second run, so no cache answers
-		run("Choice|Migration").expectCached(0, exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* leave it out of --simulate`)
+		run("Choice|Migration").expectCached(0, exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* omit --simulate`)
 	}
 	run("Choice").expect(exitOK)
 	run("Itself|Migration").expect(exitFailed)

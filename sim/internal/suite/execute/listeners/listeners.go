@@ -82,6 +82,14 @@ func (t *SocketTable) At(address wire.SocketAddress) Presence {
 	return Vacant
 }
 
+// IsTaken reports whether a listener of the machine keeps another one from a TCP address. The name "" stands for all addresses.
+func (t *SocketTable) IsTaken(address wire.SocketAddress) bool {
+	if address.Name != "" {
+		return t.At(address) == Listening
+	}
+	return slices.ContainsFunc(t.tcp(), func(listener netip.AddrPort) bool { return int(listener.Port()) == address.Port })
+}
+
 // accepts reports whether a socket that is bound to one address gets what is sent to an address of this machine. The wildcard of
 // IPv6 covers IPv4 too, unless the socket has an option that the table does not show.
 func accepts(bound, target netip.Addr) bool {

@@ -78,4 +78,15 @@ func TestWhatTheMachineHasAtAnAddress(t *testing.T) {
 			t.Errorf("%v: expected the presence %d, found %d", address, c.want, got)
 		}
 	}
+	for address, want := range map[wire.SocketAddress]bool{
+		{Port: 7}:                    true,
+		{Port: 5}:                    false,
+		{Name: "127.0.0.1", Port: 7}: false,
+		{Name: "127.0.0.1", Port: 4}: true,
+	} {
+		address.Protocol = wire.TCP
+		if got := table.IsTaken(address); got != want {
+			t.Errorf("%v: expected taken to be %t, found %t", address, want, got)
+		}
+	}
 }

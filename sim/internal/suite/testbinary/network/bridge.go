@@ -60,6 +60,7 @@ func NewBridge(h journal.Remarker, n *LoopbackNetwork, isolated bool, machine wi
 // Open makes the real sockets match the in-memory listeners.
 func (b *Bridge) Open() {
 	b.wasOpened = true
+	b.network.holdsRealPorts = b.machine == nil
 	if b.machine != nil {
 		b.network.programs.start(*b.machine, b.network.usedPaths)
 	}
@@ -95,7 +96,9 @@ func (b *Bridge) Close() {
 	for _, fd := range b.sockets {
 		syscall.Close(fd)
 	}
-	b.sockets, b.IsUsed = nil, false
+	b.sockets = nil
+	b.IsUsed = false
+	b.network.holdsRealPorts = false
 }
 
 // Accept forwards the connections that programs have opened.

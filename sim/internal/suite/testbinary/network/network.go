@@ -43,6 +43,10 @@ type LoopbackNetwork struct {
 	// closing it.
 	used     map[int]bool
 	nextPort int
+	// wasHandedOut marks the ports that the network has chosen. Under go test the kernel would have chosen a free one.
+	wasHandedOut [portCount]bool
+	// holdsRealPorts reports that the bridge binds the suite's ports on the real machine, and so finds the busy ones itself.
+	holdsRealPorts bool
 	// addresses holds the IP address that the last listener of each port has asked for, or nil.
 	addresses map[int]net.IP
 	// sharers holds the open listeners that have come to a port after one with another loopback address.
@@ -76,6 +80,9 @@ func Install(h journal.Remarker, firstPort int) *LoopbackNetwork {
 			ctx = context.WithoutCancel(ctx)
 		}
 		patched.Unnested(func() { c, err = n.dial(ctx, kind, address) })
+		if err == nil {
+			n.refusals.noteConnection(kind)
+		}
 		return c, err
 	}
 	return n
@@ -113,6 +120,9 @@ func (n *LoopbackNetwork) listen(kind, address string) (net.Listener, error) {
 		return nil, err
 	}
 	ip := addressOf(host)
+	if port != 0 && !n.wasHandedOut[port] && !n.holdsRealPorts {
+		n.refusals.bind(ip, port)
+	}
 	if n.hasListener(port) && n.mayShare(ip, port) {
 		return n.listenBeside(ip, port)
 	}
@@ -122,6 +132,7 @@ func (n *LoopbackNetwork) listen(kind, address string) (net.Listener, error) {
 	for ; port == 0; n.nextPort++ {
 		if !n.used[n.nextPort] {
 			port = n.nextPort
+			n.wasHandedOut[port] = true
 		}
 	}
 	l, err := n.listenInMemory("tcp", ":"+strconv.Itoa(port))
@@ -209,6 +220,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, &net.OpError{Op: "accept", Net: l.Addr().Network(), Addr: l.Addr(), Err: err}
 	}
+	l.network.refusals.noteConnection(l.Addr().Network())
 	return c, nil
 }
 

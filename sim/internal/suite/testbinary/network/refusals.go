@@ -13,9 +13,10 @@ import (
 // portCount is the number of TCP ports.
 const portCount = 1 << 16
 
-// A refusalLog collects the addresses that the suite and its programs could not reach. Only the host can tell whether the real
-// machine listens there. The log travels with the binary's next event, because an event of its own would change which goroutine
-// runs next. For the same reason it has no map, whose seed would be a random number.
+// A refusalLog collects the addresses that the suite and its programs could not reach, and the other uses of sockets that may have
+// another outcome on the real machine. Only the host can tell whether that machine listens at an address. The log travels with the
+// binary's next event, because an event of its own would change which goroutine runs next. For the same reason it has no map, whose
+// seed would be a random number.
 type refusalLog struct {
 	news wire.SocketNews
 	// isOwn marks the TCP ports on which the suite or a program has ever listened. A test that dials such a port means that
@@ -43,6 +44,17 @@ func (l *refusalLog) serve(port int) {
 		l.news.Served = append(l.news.Served, port)
 	}
 	l.isOwn[port] = true
+}
+
+// bind notes that the suite asks to listen at a TCP address, which a server of the real machine may have. ip is nil for all addresses.
+func (l *refusalLog) bind(ip net.IP, port int) {
+	address := wire.SocketAddress{Protocol: wire.TCP, Port: port}
+	if isSpecific(ip) {
+		address.Name = ip.String()
+	}
+	if patched.IsOfSuite() && !slices.Contains(l.news.Bound, address) {
+		l.news.Bound = append(l.news.Bound, address)
+	}
 }
 
 // refuseDial takes the arguments of a dial that has failed.
@@ -100,10 +112,10 @@ func (l *refusalLog) refuseDatagram(to net.Addr) {
 // TakeNews returns what has happened since the last call, or nil if nothing has.
 func (n *LoopbackNetwork) TakeNews() *wire.SocketNews {
 	n.programs.collect()
-	if n.refusals.news.Refused == nil && n.refusals.news.Served == nil {
+	news := n.refusals.news
+	if len(news.Refused)+len(news.Served)+len(news.Bound)+len(news.Connections) == 0 {
 		return nil
 	}
-	news := n.refusals.news
 	n.refusals.news = wire.SocketNews{}
 	return &news
 }

@@ -116,3 +116,18 @@ func TestAwaitsOwnProgram(t *testing.T) {
 		program("client").Run()
 	}
 }
+
+func TestFindsThePortBusy(t *testing.T) {
+	if l, err := net.Listen(network, address); err == nil {
+		l.Close()
+		t.Fatal("the port is free")
+	}
+}
+
+func TestOccupiesThePort(t *testing.T) {
+	l, err := net.Listen(network, address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.Close()
+}
