@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"reflect"
 	"time"
 	"unsafe"
 
@@ -41,6 +42,9 @@ type PendingTimer struct {
 	Kind TimerKind
 	// At is the virtual time at which the timer fires, and Left the time until then.
 	At, Left time.Duration
+	// Sleeper is nil unless the timer ends a call of time.Sleep, of which that hook is not told. It is the runtime's handle of
+	// the sleeping goroutine.
+	Sleeper unsafe.Pointer
 }
 
 // pacer is nil unless the process serves a suite.
@@ -88,7 +92,9 @@ func (r *run) pendingTimers(now, until time.Duration) []PendingTimer {
 		}
 		at := time.Duration(when - protocol.Epoch.UnixNano())
 		t := PendingTimer{ID: (*int64)(unsafe.Add(timer, firedAt)), Kind: WakingTimer, At: at, Left: at - now}
-		if _, isCall := (*(*any)(unsafe.Add(timer, arg))).(func()); isCall {
+		argument := *(*any)(unsafe.Add(timer, arg))
+		t.Sleeper = goroutineIn(argument)
+		if _, isCall := argument.(func()); isCall {
 			t.Kind = CallingTimer
 		} else if *(*time.Duration)(unsafe.Add(timer, timers.period)) > 0 {
 			t.Kind = TickingTimer
@@ -96,4 +102,13 @@ func (r *run) pendingTimers(now, until time.Duration) []PendingTimer {
 		pending = append(pending, t)
 	}
 	return pending
+}
+
+// goroutineIn returns the goroutine that the argument of a timer's function points to, or nil for any other argument.
+func goroutineIn(argument any) unsafe.Pointer {
+	value := reflect.ValueOf(argument)
+	if !value.IsValid() || value.Type().String() != "*runtime.g" {
+		return nil
+	}
+	return value.UnsafePointer()
 }

@@ -118,7 +118,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 		record.Explanations = repeat.Failures(limited, t, c, r, r.Took)
 	}
 	if r.HasVerdict() {
-		realclock.Check(limited, controlRunner(t, r), c, r, time.Now())
+		checkClock(limited, t, c, r)
 	} else { // the binary itself has printed nothing about its end
 		ending.Print(streams.Stderr, r, s.WorkDir, s.UserTempDir)
 	}
@@ -126,6 +126,15 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	record.Traced = traced
 	record.HasEnded = true
 	return nil
+}
+
+// checkClock denies a verdict to the tests of a plain run whose results depend on the simulated clock.
+func checkClock(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult) {
+	run := controlRunner(t, r)
+	realclock.Check(ctx, run, c, r, time.Now())
+	if !isolation.HasConsent() { // a control run could then change the user's files, and would have to go on to its end
+		realclock.CheckDate(ctx, run, c, r, time.Now())
+	}
 }
 
 // controlRunner makes the control runs for a plain run. It refuses to repeat a suite whose programs would run on the host, where

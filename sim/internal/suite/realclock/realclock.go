@@ -3,6 +3,8 @@
 // That clock differs from the one of go test in two ways: it starts at midnight, and computing takes no time on it. A failed
 // test, and one that has passed after timing heavy work, therefore runs again in a control run without these differences. If the
 // two runs disagree, the test gets a lack, and so has no verdict. The control run gives none either, because it cannot be repeated.
+//
+// A pass that may depend on the time of day alone gets a control run only if that run is cheap.
 package realclock
 
 import (
@@ -44,6 +46,48 @@ func Check(ctx context.Context, run suite.CaseRunner, c suite.Invocation, r *sui
 	if len(doubts) == 0 {
 		return
 	}
+	k := newChecker(ctx, run, c, r, now)
+	k.settle(k.withoutConfirmed(doubts))
+}
+
+// CheckDate adds to the Lacks of r each test of r.MayUseDate that has passed, and that fails at the present time of day. It has
+// the arguments of Check, and must follow that function. A pass stands if no control run can repeat it, because reading the clock
+// is too common to be a reason for doubt by itself.
+func CheckDate(ctx context.Context, run suite.CaseRunner, c suite.Invocation, r *suite.SuiteResult, now time.Time) {
+	doubts := doubtsAboutDate(r)
+	if !c.StartsToday || len(doubts) == 0 {
+		return
+	}
+	c.Args = c.Args.With("test.count", "1") // only the first result of each test has come cheap
+	k := newChecker(ctx, run, c, r, now)
+	differing := those(doubts, k.control(k.atPresent(), doubts).contradicts)
+	for _, d := range those(differing, k.control(k.simulated, differing).confirms) {
+		k.deny(d, wire.DateDecides)
+	}
+}
+
+// doubtsAboutDate leaves out the tests that have timed heavy work, which Check has run at the present time of day already.
+func doubtsAboutDate(r *suite.SuiteResult) (doubts []doubt) {
+	if !r.HasVerdict() {
+		return nil
+	}
+	isOpen := map[wire.Test]bool{}
+	for _, test := range r.Successes {
+		isOpen[test] = true
+	}
+	for _, test := range slices.Concat(r.TimedWork, suite.TestsOf(r.Failures)) {
+		delete(isOpen, test)
+	}
+	for _, test := range r.MayUseDate {
+		if isOpen[test] && r.LackOf(test) == "" {
+			doubts = append(doubts, doubt{test: test, hasPassed: true})
+		}
+		delete(isOpen, test)
+	}
+	return doubts
+}
+
+func newChecker(ctx context.Context, run suite.CaseRunner, c suite.Invocation, r *suite.SuiteResult, now time.Time) *checker {
 	if c.Args.GinkgoProcess() != nil {
 		c = repetitionOf(c, r)
 	}
@@ -52,7 +96,7 @@ func Check(ctx context.Context, run suite.CaseRunner, c suite.Invocation, r *sui
 	if c.StartsToday {
 		k.present = now.Truncate(time.Second).Add(time.Second) // a token may have been issued in this second
 	}
-	k.settle(k.withoutConfirmed(doubts))
+	return k
 }
 
 // doubtsAbout leaves out the tests that have no verdict anyway, and data races, which are mistakes on any clock.
@@ -122,9 +166,7 @@ func (k *checker) settle(doubts []doubt) {
 
 	var atPresent verdicts
 	if k.simulated.StartsToday {
-		c := k.simulated
-		c.Start = k.present
-		atPresent = k.control(c, differing)
+		atPresent = k.control(k.atPresent(), differing)
 	}
 	for _, d := range doubts {
 		switch {
@@ -138,10 +180,16 @@ func (k *checker) settle(doubts []doubt) {
 	}
 }
 
-// realistic returns the invocation whose clock is closest to that of go test.
-func (k *checker) realistic() suite.Invocation {
+// atPresent returns the invocation that differs from the simulated one only in the time of day.
+func (k *checker) atPresent() suite.Invocation {
 	c := k.simulated
 	c.Start = k.present
+	return c
+}
+
+// realistic returns the invocation whose clock is closest to that of go test.
+func (k *checker) realistic() suite.Invocation {
+	c := k.atPresent()
 	c.Computing = wire.ChargesComputing
 	return c
 }

@@ -28,6 +28,7 @@ func always(passes bool) behaviour { return func(suite.Invocation) bool { return
 func isCharged(c suite.Invocation) bool    { return c.Computing == wire.ChargesComputing }
 func isFree(c suite.Invocation) bool       { return !isCharged(c) }
 func isAfternoon(c suite.Invocation) bool  { return c.Start.After(noon) }
+func isMorning(c suite.Invocation) bool    { return !isAfternoon(c) }
 func isFirstRun(c suite.Invocation) bool   { return c.IsFirstRun() }
 func isControlRun(c suite.Invocation) bool { return !c.IsFirstRun() }
 func followsOther(c suite.Invocation) bool { return c.Plan == nil }
@@ -83,6 +84,46 @@ func TestControlRuns(t *testing.T) {
 				return resultOf(c.passes, control), nil
 			}
 			Check(t.Context(), run, first, r, noon)
+			if diff := cmp.Diff(c.want, reasonsOf(r)); diff != "" {
+				t.Errorf("the reasons for no verdict (-want +got):\n%s", diff)
+			}
+			if runs != c.runs {
+				t.Errorf("expected %d control runs, found %d", c.runs, runs)
+			}
+		})
+	}
+}
+
+func TestControlRunsForTheDate(t *testing.T) {
+	for name, c := range map[string]struct {
+		passes                              behaviour
+		ignoresClock, timesWork, hasOwnDate bool
+		want                                []wire.RemarkKind
+		runs                                int
+	}{
+		"a test that reads no clock":         {passes: isMorning, ignoresClock: true},
+		"a sound test":                       {passes: always(true), runs: 1},
+		"an expired token":                   {passes: isMorning, want: []wire.RemarkKind{wire.DateDecides}, runs: 2},
+		"a date that the user has chosen":    {passes: isMorning, hasOwnDate: true},
+		"a test that passes only once":       {passes: isFirstRun, runs: 2},
+		"a failure, which Check has judged":  {passes: always(false)},
+		"timed work, which Check has judged": {passes: always(true), timesWork: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			first := suite.Invocation{Options: suite.Options{Start: midnight, StartsToday: !c.hasOwnDate}}
+			r := resultOf(c.passes, first)
+			if !c.ignoresClock {
+				r.MayUseDate = []wire.Test{subject, subject} // as under -count=2
+			}
+			if c.timesWork {
+				r.TimedWork = []wire.Test{subject}
+			}
+			runs := 0
+			run := func(_ context.Context, control suite.Invocation) (*suite.SuiteResult, error) {
+				runs++
+				return resultOf(c.passes, control), nil
+			}
+			CheckDate(t.Context(), run, first, r, noon)
 			if diff := cmp.Diff(c.want, reasonsOf(r)); diff != "" {
 				t.Errorf("the reasons for no verdict (-want +got):\n%s", diff)
 			}

@@ -12,7 +12,7 @@
 //   - patched, stacks, journal and testscope, which all hooks use;
 //   - network and machine, which stand between the suite and the real machine;
 //   - queues, deadlocks and stalls, which observe controllers and goroutines;
-//   - timedwork, which notices the tests that time their own computing;
+//   - timedwork, which notices the tests that time their own computing, or read the date;
 //   - inject, which imposes faults on real envtest;
 //   - hooktest, which fakes the runtime for the tests of all these.
 //
@@ -142,6 +142,9 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		loops := queues.InstallLoops(h.shortcuts, func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) })
 		if s.Search != nil {
 			installSearch(h, s.Search, loops)
+		}
+		if s.Search == nil || s.Search.AsPlain {
+			timedwork.MarkOwnTimers()
 		}
 		h.workMeter = timedwork.Install(h.scopes, entries, s.Computing)
 		if s.PrivateFiles {

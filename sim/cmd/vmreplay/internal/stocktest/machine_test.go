@@ -46,7 +46,7 @@ func (p *testPackage) addMachineTest(t *testing.T, m machineTemplate) {
 
 func TestEachMachineTemplateAgreesWithStockGo(t *testing.T) {
 	dependOnSources(t)
-	templates := slices.Concat(machineTemplates, timedWorkTemplates)
+	templates := slices.Concat(machineTemplates, socketTemplates, doubtedTemplates)
 	m := newModule(t, 1, 0)
 	p := &testPackage{name: "machine", dir: filepath.Join(m.dir, "machine")}
 	for _, template := range templates {
@@ -73,7 +73,7 @@ func TestEachMachineTemplateAgreesWithStockGo(t *testing.T) {
 	for _, test := range slices.Sorted(maps.Keys(expected)) {
 		switch {
 		case found[test] == expected[test]:
-		case timesWork(test):
+		case isDoubted(test):
 			doubted = append(doubted, test)
 		default:
 			t.Errorf("%s: expected the verdict %q of stock go test, found %q", test, expected[test], found[test])

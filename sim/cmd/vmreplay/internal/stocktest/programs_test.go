@@ -1,7 +1,7 @@
 package stocktest
 
 // programTemplates have timers that are due while a started program or its child lives. A program that must end in time has a minute,
-// and one that must not takes seconds.
+// and one that must not takes seconds. A quick program has several tries to lose against a timer, because a busy machine may spoil one.
 var programTemplates = []machineTemplate{
 	{"Deadline", []string{"context", "os/exec", "time"}, `
 		limit, seconds := time.Minute, "0.01"
@@ -28,6 +28,45 @@ var programTemplates = []machineTemplate{
 		case <-ended:
 		case <-time.After(limit): t.Fatal("too slow")
 		}`,
+	},
+	{"TimeoutOfAQuickProgram", []string{"os/exec", "time"}, `
+		limit, tries := time.Minute, 1
+		if isBroken { limit, tries = 5*time.Millisecond, 5 }
+		for range tries {
+			ended := make(chan error, 1)
+			go func() { ended <- exec.CommandContext(t.Context(), "sleep", "0.07").Run() }()
+			select {
+			case <-ended:
+			case <-time.After(limit): t.Fatal("too slow")
+			}
+		}`,
+	},
+	{"SleepBesideAQuickProgram", []string{"os/exec", "time"}, `
+		wasRunning := false
+		for try := 0; try < 5 && !wasRunning; try++ {
+			program := exec.Command("sleep", "0.07")
+			if err := program.Start(); err != nil { t.Fatal(err) }
+			ended := make(chan error, 1)
+			go func() { ended <- program.Wait() }()
+			time.Sleep(5 * time.Millisecond)
+			wasRunning = len(ended) == 0
+			<-ended
+		}
+		if wasRunning == isBroken { t.Fatal("running:", wasRunning) }`,
+	},
+	{"TickBesideAQuickProgram", []string{"os/exec", "time"}, `
+		hasTicked := false
+		for try := 0; try < 5 && !hasTicked; try++ {
+			ticker := time.NewTicker(5 * time.Millisecond)
+			ended := make(chan error, 1)
+			go func() { ended <- exec.Command("sleep", "0.07").Run() }()
+			select {
+			case <-ended:
+			case <-ticker.C: hasTicked = true; <-ended
+			}
+			ticker.Stop()
+		}
+		if hasTicked == isBroken { t.Fatal("ticked:", hasTicked) }`,
 	},
 	{"KilledProgram", []string{"os/exec", "time"}, `
 		program := exec.Command("sleep", "4")

@@ -1,6 +1,9 @@
 package stocktest
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // computes takes at least 40 ms on any machine.
 const computes = `compute := func() {
@@ -30,6 +33,11 @@ var timedWorkTemplates = []machineTemplate{
 		if err := exec.Command("sleep", "0.15").Run(); err != nil { t.Fatal(err) }
 		if time.Since(start) > budget { t.Fatal("too slow") }`,
 	},
+	{"TimedWorkIsAQuickProgram", []string{"os/exec", "time"}, `
+		start := time.Now()
+		if err := exec.Command("sleep", "0.03").Run(); err != nil { t.Fatal(err) }
+		if isLong := time.Since(start) > 20*time.Millisecond; isLong == isBroken { t.Fatal("long:", isLong) }`,
+	},
 	{"TimedWorkHasADeadline", []string{"context", "crypto/sha256", "time"}, computes + `
 		budget := time.Minute
 		if isBroken { budget = 5 * time.Millisecond }
@@ -43,7 +51,12 @@ var timedWorkTemplates = []machineTemplate{
 	},
 }
 
-func timesWork(test string) bool { return strings.HasPrefix(test, "TestTimedWork") }
+// doubtedTemplates holds all templates whose tests may get no verdict.
+var doubtedTemplates = slices.Concat(timedWorkTemplates, connectionTemplates)
+
+func isDoubted(test string) bool {
+	return slices.ContainsFunc(doubtedTemplates, func(m machineTemplate) bool { return strings.HasPrefix(test, "Test"+m.name) })
+}
 
 // expectNoVerdicts runs some tests again by themselves, because the report has the result of each test and not its verdict.
 func (c *comparison) expectNoVerdicts(p *testPackage, tests []string) {

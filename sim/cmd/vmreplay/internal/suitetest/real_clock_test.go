@@ -39,14 +39,15 @@ func TestTheClockDecidesNoVerdictOfASearch(t *testing.T) {
 		expect(exitInconclusive, `TestDurationIsRecorded`, `"TestBrokenBudget" passes after vmreplay has let its computing take no time`)
 }
 
-func TestAFreshTokenFailsNoTest(t *testing.T) {
+func TestTheTimeOfDayDecidesNoVerdict(t *testing.T) {
 	awaitDaytime()
 	issued := "ISSUED_AT=" + strconv.FormatInt(time.Now().Unix(), 10)
 	today := func(flags ...string) testRun { // simulatedPackage chooses a date
-		return vmreplay(t, goroutinesFixture, append([]string{"test", "--simulate", "-vet=off", "./testdata/timedwork", "-run=Token"}, flags...)...).with(issued)
+		return vmreplay(t, goroutinesFixture, append([]string{"test", "--simulate", "-vet=off", "./testdata/timedwork", "-run=Token|Lease"}, flags...)...).with(issued)
 	}
 	today().expect(exitInconclusive, `TestTokenIsValid fails .* at the present time of day: pass --date now`)
-	today("--date=now").expect(exitOK)
+	today("-skip=Token").expect(exitInconclusive, `TestBrokenLease passes .* at the present time of day: pass --date now`)
+	today("--date=now", "-skip=Lease").expect(exitOK)
 	today("--date=2021-06-01").expect(exitFailed)
 }
 

@@ -23,7 +23,7 @@ var patience = patienceOfPlainRun
 func BePatientWithPrograms() { patience = patienceOfSearch }
 
 const (
-	// quickProgramsPerWait is for how many times the patience a series of quick programs may delay a WakingTimer.
+	// quickProgramsPerWait is for how many times the patience a series of quick programs may delay a library's WakingTimer.
 	quickProgramsPerWait = 5
 	// A jump of the clock shortens the timers that are not due yet. It may take one part in negligibleShare of their time.
 	negligibleShare = 10
@@ -33,14 +33,16 @@ const (
 //
 // The clock stands still until a timer is due, which is when the programs have run for as long as that timer had left. A suite
 // without such a timer therefore has the same virtual times in each run, however long its programs take. The deadline of a
-// context then fires at once. Any other timer, such as that of a poll, also waits until a program is slow, so that a quick
-// call of git changes nothing.
+// context then fires at once, and so does a timer or a sleep of the user's own code, because a verdict may depend on it. The timer
+// of a library, such as that of Gomega's polls, also waits until a program is slow, so that a quick call of git changes nothing.
 //
 // The clock may thus lag behind real time. It never makes up for that at the cost of a newer timer, which would fire too early.
 type pace struct {
 	// timers has the addresses of the IDs as its keys. A pointer would take a stable ID from the goroutine that resets the timer,
 	// and so change the order of the suite's own maps.
 	timers map[uintptr]realTimer
+	// isOwn reports whether a timer belongs to the user's own code.
+	isOwn func(bubble.PendingTimer) bool
 	// isFollowing reports that the suite has set a timer while a program was slow. More timers may come, and each would keep the
 	// clock from catching up, so the clock follows real time from then on.
 	isFollowing bool
@@ -56,6 +58,8 @@ type realTimer struct {
 	at time.Duration
 	// firstSeen, lastSeen and due are values of programState.elapsed.
 	firstSeen, lastSeen, due time.Duration
+	// isOwn reports that the timer belongs to the user's own code.
+	isOwn bool
 }
 
 // A programState is what a pace needs to know of the programs.
@@ -109,7 +113,7 @@ func (p *pace) observe(s programState, timers []bubble.PendingTimer) {
 		case isKnown && t.Kind == bubble.TickingTimer:
 			placed.due += t.At - placed.at
 		case !isKnown || placed.at != t.At:
-			placed = realTimer{id: t.ID, firstSeen: s.elapsed, due: s.elapsed + t.Left}
+			placed = realTimer{id: t.ID, firstSeen: s.elapsed, due: s.elapsed + t.Left, isOwn: p.isOwn(t)}
 			p.isFollowing = p.wasSlow && s.isSlow // on a busy machine, the first step may be late
 		}
 		placed.at = t.At
@@ -127,7 +131,7 @@ func (p *pace) mayFire(s programState, t bubble.PendingTimer) bool {
 	switch {
 	case s.elapsed < placed.due:
 		return false
-	case s.isSlow, s.isTalking, t.Kind == bubble.CallingTimer:
+	case s.isSlow, s.isTalking, t.Kind == bubble.CallingTimer, placed.isOwn:
 		return true
 	}
 	return t.Kind == bubble.WakingTimer && s.elapsed-placed.firstSeen >= quickProgramsPerWait*patience

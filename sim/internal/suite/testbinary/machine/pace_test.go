@@ -21,13 +21,22 @@ type playedTimer struct {
 	id         int64
 	kind       bubble.TimerKind
 	at, length time.Duration
+	isOwn      bool
 	// firedAt holds real times.
 	firedAt []time.Duration
 	// then may be nil.
 	then func()
 }
 
-func newPacedClock() *pacedClock { return &pacedClock{pace: pace{timers: map[uintptr]realTimer{}}} }
+func newPacedClock() *pacedClock {
+	c := new(pacedClock)
+	c.pace = pace{timers: map[uintptr]realTimer{}, isOwn: c.isOwn}
+	return c
+}
+
+func (c *pacedClock) isOwn(pending bubble.PendingTimer) bool {
+	return slices.ContainsFunc(c.timers, func(t *playedTimer) bool { return &t.id == pending.ID && t.isOwn })
+}
 
 func (c *pacedClock) set(kind bubble.TimerKind, length time.Duration) *playedTimer {
 	t := &playedTimer{kind: kind, at: c.virtual + length, length: length}
@@ -115,6 +124,38 @@ func TestADeadlineFiresOnTimeAndAWaitAfterThePatience(t *testing.T) {
 		if c.virtual != 20*ms {
 			t.Errorf("expected the clock to stop at the timer, found %v", c.virtual)
 		}
+	}
+}
+
+func TestAnOwnTimerFiresDuringAQuickProgram(t *testing.T) {
+	for _, kind := range []bubble.TimerKind{bubble.WakingTimer, bubble.TickingTimer} {
+		c := newPacedClock()
+		c.set(bubble.TickingTimer, 7*ms)
+		own := c.set(kind, 40*ms)
+		own.isOwn = true
+		c.runProgram(30*ms, nil)
+		expectStillClock(t, c)
+		c.runProgram(30*ms, nil)
+		expectFiring(t, own, 40*ms, 50*ms) // the clock stops at each tick of the library on its way
+	}
+}
+
+func TestOwnTimersAreTheLatestNotedOnes(t *testing.T) {
+	timer := bubble.PendingTimer{ID: new(int64), Kind: bubble.WakingTimer}
+	if isOwnTimer(timer) || isOwnTimer(bubble.PendingTimer{Kind: bubble.EngineTimer}) {
+		t.Error("expected no own timer before one is noted")
+	}
+	NoteOwnTimer(timer.ID)
+	for range len(ownTimers.ids) - 1 {
+		NoteOwnTimer(new(int64))
+	}
+	if !isOwnTimer(timer) {
+		t.Error("expected the noted timer to be an own one")
+	}
+	BePatientWithPrograms()
+	defer func() { patience = patienceOfPlainRun }()
+	if isOwnTimer(timer) {
+		t.Error("expected no own timer in a search")
 	}
 }
 

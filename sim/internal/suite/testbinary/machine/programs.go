@@ -79,7 +79,7 @@ func RefusePrograms(report func(program string)) {
 func InstallPrograms(h journal.Remarker, o *Outside, b *network.Bridge, progress func()) {
 	p := &programs{host: h, outside: o, bridge: b, progress: progress}
 	p.processes = processTable{outside: o, running: map[int]*process{}, known: map[int]bool{}}
-	p.pace = pace{timers: map[uintptr]realTimer{}}
+	p.pace = pace{timers: map[uintptr]realTimer{}, isOwn: isOwnTimer}
 	p.signals = installSignals(p.noteSignal)
 	bubble.SetPacer(p)
 	guarded := StartHook
@@ -213,6 +213,7 @@ func (p *programs) measure() time.Duration {
 		p.elapsed += time.Duration(max(now-p.measuredAt, 0)) // the machine's clock may have been set back
 	}
 	p.measuredAt = now
+	timeWithPrograms = p.elapsed
 	return p.elapsed
 }
 

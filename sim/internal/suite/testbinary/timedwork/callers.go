@@ -19,8 +19,21 @@ type clockCaller struct {
 	// measures reports a call of time.Since or time.Until.
 	measures    bool
 	isOfContext bool
+	isAfterFunc bool
 	// limitsTime reports that a timer from this call may be a time limit of the user's.
 	limitsTime bool
+}
+
+// awaitsTimer reports whether the user's code waits for a timer from this call, or has chosen it as a time limit. The ticker of a
+// test framework only paces its polls, and a timer that calls a function, as that of a context does, fires on time whoever has set it.
+func (c clockCaller) awaitsTimer(repeats bool) bool {
+	switch {
+	case c.isOfContext, c.isAfterFunc:
+		return false
+	case repeats:
+		return c.isDirect
+	}
+	return c.limitsTime
 }
 
 const (
@@ -74,6 +87,7 @@ func describeCaller(stack iter.Seq[runtime.Frame]) (c clockCaller) {
 			c.measures = f.Function == "time.Since" || f.Function == "time.Until"
 			c.seesReading = c.measures || f.Function == "time.Now"
 			c.isOfContext = pkg == "context"
+			c.isAfterFunc = f.Function == "time.AfterFunc"
 		case stacks.IsWrittenByUser(f):
 			c.isOfUser = true
 			c.isDirect = wrappers == 0

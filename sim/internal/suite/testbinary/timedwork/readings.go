@@ -16,6 +16,7 @@ func (m *WorkMeter) read(c clockCaller) {
 	if !c.isOfUser || !c.seesReading {
 		return
 	}
+	m.hasReadClock = true
 	test := m.currentTest()
 	now := m.now()
 	hidden := m.tests[test].hiddenAt(now, c)
@@ -48,8 +49,15 @@ func (w *testWork) hiddenAt(now instant, c clockCaller) time.Duration {
 	return now.hiddenSince(w.lastReading)
 }
 
+// hasMissedProgram reports whether a program has run since the last reading of a test file, while the clock has stood still.
+func (w *testWork) hasMissedProgram(now instant) bool {
+	last := w.lastInTestFile
+	return last != (instant{}) && now.timerTime == last.timerTime && now.programs > last.programs
+}
+
 // add records a reading that has missed some work.
 func (w *testWork) add(now instant, c clockCaller, hidden time.Duration) {
+	hasMissedProgram := w.hasMissedProgram(now)
 	w.lastReading = now
 	if c.isInTestFile {
 		w.lastInTestFile = now
@@ -59,7 +67,7 @@ func (w *testWork) add(now instant, c clockCaller, hidden time.Duration) {
 	switch {
 	case w.isHeavy:
 	case c.measures && c.isInTestFile:
-		w.isHeavy = hidden >= heavyIfMeasured
+		w.isHeavy = hidden >= heavyIfMeasured || hasMissedProgram
 	case c.measures || c.isDirect: // a library's reading, such as that of metav1.Now, is only a timestamp
 		w.isHeavy = hidden >= heavyOtherwise
 	}

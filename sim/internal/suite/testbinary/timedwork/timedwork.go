@@ -6,13 +6,17 @@
 //
 // Work that nothing times stays free in the control run too. Otherwise the garbage collector would stall goroutines at random,
 // and a test with a race would fail in one run and pass in the other.
+//
+// The package also reports the early tests of a suite without a cluster whose results may depend on the time of day.
 package timedwork
 
 import (
 	"time"
 	"unsafe"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/watchdog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/journal"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/machine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -40,9 +44,11 @@ type WorkMeter struct {
 	scopes *testscope.TestScopes
 	// charges reports that this is a control run, whose clock catches up with the work.
 	charges bool
-	report  func(wire.Test)
-	cpu     cpuClock
-	callers callerCache
+	report  func(wire.JournalEntry)
+	// hasReadClock reports that the user's code has seen a reading of the clock. It may have stored the reading for any later test.
+	hasReadClock bool
+	cpu          cpuClock
+	callers      callerCache
 	// tests holds a record for each test, by its index. The first one is for what runs outside the tests.
 	tests  []testWork
 	timers pendingTimers
@@ -52,6 +58,9 @@ type WorkMeter struct {
 type instant struct {
 	clock, timerTime int64
 	cpu              time.Duration
+	// programs is the real time during which any started program has run. It stays 0 in a suite with a cluster, where a second
+	// run would cost too much to check each measurement of a quick program.
+	programs time.Duration
 }
 
 // hiddenSince returns how much more CPU time than virtual time has passed since an earlier instant.
@@ -66,16 +75,17 @@ func Install(scopes *testscope.TestScopes, entries *journal.JournalFile, mode wi
 	if mode == wire.IgnoresComputing {
 		return nil
 	}
-	m := newMeter(scopes, mode, func(test wire.Test) { entries.Write(wire.JournalEntry{Test: test, HasTimedWork: true}) })
+	m := newMeter(scopes, mode, entries.Write)
 	m.hookReadings()
 	m.hookTimers()
 	if m.charges {
 		m.hookWaits()
+		machine.CountQuickPrograms()
 	}
 	return m
 }
 
-func newMeter(scopes *testscope.TestScopes, mode wire.ComputingMode, report func(wire.Test)) *WorkMeter {
+func newMeter(scopes *testscope.TestScopes, mode wire.ComputingMode, report func(wire.JournalEntry)) *WorkMeter {
 	return &WorkMeter{scopes: scopes, charges: mode == wire.ChargesComputing, report: report, tests: make([]testWork, 1)}
 }
 
@@ -138,8 +148,23 @@ func (m *WorkMeter) Observe(test *testscope.StartedTest) {
 	m.checkTimersDuring(test.Index)
 	hasBeatenTimer := m.timers.endTest(test.Index)
 	if hasBeatenTimer || m.tests[test.Index].isHeavy {
-		m.report(test.Test)
+		m.report(wire.JournalEntry{Test: test.Test, HasTimedWork: true})
 	}
+	if m.hasReadClock && m.isCheapToRepeat() {
+		m.report(wire.JournalEntry{Test: test.Test, MayUseDate: true})
+	}
+}
+
+// cheapRun is the most that a control run for the time of day may cost. Nearly every suite reads the clock, so such a run follows
+// most passes.
+const cheapRun = time.Second
+
+// isCheapToRepeat reports whether a second run would soon get as far as this one has.
+func (m *WorkMeter) isCheapToRepeat() bool {
+	if testscope.LinksEnvtest {
+		return false
+	}
+	return watchdog.CPUTime()+machine.TimeWithPrograms() < cheapRun
 }
 
 // currentTest returns the index of the test that has started the caller. A goroutine from the set-up works for the test that
@@ -155,7 +180,11 @@ func (m *WorkMeter) currentTest() int {
 }
 
 func (m *WorkMeter) now() instant {
-	return instant{clock: patched.SuiteNow(), timerTime: patched.TimerTime(), cpu: m.cpu.read(readingPrecision)}
+	now := instant{clock: patched.SuiteNow(), timerTime: patched.TimerTime(), cpu: m.cpu.read(readingPrecision)}
+	if !testscope.LinksEnvtest {
+		now.programs = machine.TimeWithPrograms()
+	}
+	return now
 }
 
 // charge lets the time of some work pass. Timers fire only at whole milliseconds, so less than that only sets the clock ahead.

@@ -15,6 +15,13 @@ func at(virtual, cpu time.Duration) instant {
 	return instant{clock: int64(time.Hour + virtual), timerTime: int64(virtual), cpu: cpu}
 }
 
+// afterProgram returns an instant without any computing, before which a quick program has run.
+func afterProgram(virtual time.Duration) instant {
+	now := at(virtual, 0)
+	now.programs = 30 * ms
+	return now
+}
+
 func TestWhichReadingsTimeHeavyWork(t *testing.T) {
 	var (
 		since       = clockCaller{isInTestFile: true, isDirect: true, measures: true}
@@ -31,6 +38,9 @@ func TestWhichReadingsTimeHeavyWork(t *testing.T) {
 		"a measurement of a wait":       {since, []instant{at(0, 0), at(time.Second, 300*ms)}, false},
 		"a loop with light passes":      {since, []instant{at(0, 0), at(0, ms), at(0, 2*ms), at(0, 3*ms)}, true},
 		"the first reading":             {since, []instant{at(0, time.Second)}, false},
+		"a measurement of a program":    {since, []instant{at(0, 0), afterProgram(0)}, true},
+		"a program during a wait":       {since, []instant{at(0, 0), afterProgram(time.Second)}, false},
+		"two readings around a program": {now, []instant{at(0, 0), afterProgram(0)}, false},
 		"two unique names":              {now, []instant{at(0, 0), at(0, 3*ms)}, false},
 		"two readings around much work": {now, []instant{at(0, 0), at(0, 30*ms)}, true},
 		"two timestamps":                {timestamp, []instant{at(0, 0), at(0, 30*ms)}, false},
@@ -81,6 +91,22 @@ func TestALoopOfTimersDisplacesNoOverrunOne(t *testing.T) {
 	}
 	hooktest.ExpectEqual(t, "the timers", len(p.limits), maxTimers)
 	hooktest.ExpectEqual(t, "a timer is beaten", p.endTest(1), true)
+}
+
+func TestWhichTimersTheUserAwaits(t *testing.T) {
+	for name, c := range map[string]struct {
+		caller        clockCaller
+		repeats, want bool
+	}{
+		"an own timer":                  {caller: clockCaller{isOfUser: true, isDirect: true, limitsTime: true}, want: true},
+		"an own ticker":                 {caller: clockCaller{isOfUser: true, isDirect: true, limitsTime: true}, repeats: true, want: true},
+		"the timeout of Eventually":     {caller: clockCaller{limitsTime: true}, want: true},
+		"the ticker of Eventually":      {caller: clockCaller{limitsTime: true}, repeats: true},
+		"a library that the user calls": {caller: clockCaller{isOfUser: true}},
+		"a library's own goroutine":     {},
+	} {
+		hooktest.ExpectEqual(t, name, c.caller.awaitsTimer(c.repeats), c.want)
+	}
 }
 
 func TestCallersOfTheClock(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/machine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
 )
 
@@ -37,6 +38,21 @@ type pendingTimers struct {
 	limits  []timeLimit
 	// checked is the instant of the last call of overrun.
 	checked instant
+}
+
+// MarkOwnTimers lets the timers of the user's code fire while a quick program runs. It must follow the hooks of a search.
+func MarkOwnTimers() {
+	callers := new(callerCache)
+	next := onTimer
+	onTimer = func(length time.Duration, repeats bool, firedAt *int64) time.Duration {
+		if callers.current().awaitsTimer(repeats) {
+			machine.NoteOwnTimer(firedAt)
+		}
+		if next == nil {
+			return 0
+		}
+		return next(length, repeats, firedAt)
+	}
 }
 
 func (m *WorkMeter) setTimer(c clockCaller, length time.Duration, firedAt *int64) {
