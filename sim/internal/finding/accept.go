@@ -47,7 +47,7 @@ func Accepted(ctx context.Context, flags []string, repository *revision.Reposito
 func Unused(accepted []Known, reports []*Report) (sections []render.Section) {
 	for _, k := range accepted {
 		if !slices.ContainsFunc(reports, func(r *Report) bool {
-			return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID || slices.Contains(f.FormerIDs, k.ID) })
+			return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Identity().Matches(k.ID, k.Test) })
 		}) {
 			sections = append(sections, render.Section{Label: "warning", Text: k.ID + " is accepted, but no new finding has that ID"})
 		}

@@ -107,7 +107,7 @@ func (r *Report) Compare(known []Known) {
 		found := false
 		for i := range r.Findings {
 			f := &r.Findings[i]
-			if !f.HasID(k.ID) {
+			if !f.Identity().Matches(k.ID, k.Test) {
 				continue
 			}
 			found = true

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
@@ -19,7 +20,7 @@ type Finding struct {
 	// first one.
 	Runs  int `json:"runs"`
 	First int `json:"first"`
-	// Schedule is the shrunk list of faults, LoadedScenario describes each of them, and Message is the
+	// Schedule is the shrunk list of faults, Narrative describes each of them, and Message is the
 	// message of the failed check.
 	Schedule  fault.Schedule `json:"schedule"`
 	Narrative []string       `json:"story"`
@@ -111,9 +112,14 @@ func (f *Finding) MarkIntroduced() { f.introduced = true }
 // IsIntroduced reports whether MarkIntroduced has been called. JSON does not keep that mark.
 func (f *Finding) IsIntroduced() bool { return f.introduced }
 
-// HasID reports whether a baseline entry with the given ID is about a finding.
-func (f *Finding) HasID(id string) bool {
-	return id == f.ID || slices.Contains(f.mistakeIDs, id) || slices.Contains(f.FormerIDs, id)
+// Identity returns the IDs under which the user may have accepted the finding.
+func (f *Finding) Identity() ids.FindingIdentity {
+	identity := ids.FindingIdentity{ID: f.ID, Former: slices.Concat(f.FormerIDs, f.mistakeIDs)}
+	if f.Race != nil {
+		identity.Alias = f.Race.Alias
+		identity.Tests = append([]string{f.Race.Test}, f.Race.OtherTests...)
+	}
+	return identity
 }
 
 // LookAlike reports whether two findings fail the same check under the same title. Of a failure that was not shrunk,

@@ -58,7 +58,9 @@ func currentIDs(k Known, reports []*Report, scope BaselineScope) (ids []string) 
 	for _, r := range reports {
 		for i := range r.Findings {
 			f := &r.Findings[i]
-			if f.Known == nil || !slices.Contains(f.FormerIDs, k.ID) || slices.Contains(ids, f.ID) {
+			// The ID that another command gives the same failure matches too, but is not outdated.
+			isOutdated := f.Race != nil || slices.Contains(f.FormerIDs, k.ID)
+			if f.Known == nil || !isOutdated || !f.Identity().Matches(k.ID, k.Test) || slices.Contains(ids, f.ID) {
 				continue
 			}
 			// An ID that names only a check stands for other bugs in other scenarios.

@@ -113,7 +113,7 @@ func (s *Set) AddVariation(r *Report, original string) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		listed := slices.IndexFunc(s.Baseline, func(k Known) bool {
-			return (k.ID == f.ID || slices.Contains(f.FormerIDs, k.ID)) && strings.HasPrefix(k.Scenario+"-", original+"-")
+			return f.Identity().Matches(k.ID, k.Test) && strings.HasPrefix(k.Scenario+"-", original+"-")
 		})
 		if listed >= 0 && f.Known == nil && r.Scenario != original {
 			f.Known, f.KnownUnder = &s.Baseline[listed], ""

@@ -114,7 +114,7 @@ func (s *Search) hasNewFailure() bool {
 	accepted := map[string]bool{} // by the ID of the finding
 	for i := range s.report.Findings {
 		f := &s.report.Findings[i]
-		accepted[f.ID] = accepted[f.ID] || accepts(func(id string) bool { return f.HasID(id) })
+		accepted[f.ID] = accepted[f.ID] || accepts(func(id string) bool { return f.Identity().Matches(id, "") })
 	}
 	for cause := range s.failures {
 		isPartOfAccepted := slices.ContainsFunc(s.report.Findings, func(f finding.Finding) bool { return originOf(&f).causeID == cause && accepted[f.ID] })

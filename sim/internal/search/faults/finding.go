@@ -183,7 +183,7 @@ func (s *Search) placeUnshrunk(f *finding.Finding) (repeats bool) {
 			return true
 		}
 	}
-	if len(s.o.Baseline) > 0 && !slices.ContainsFunc(s.o.Baseline, func(k finding.Known) bool { return f.HasID(k.ID) }) {
+	if len(s.o.Baseline) > 0 && !slices.ContainsFunc(s.o.Baseline, func(k finding.Known) bool { return f.Identity().Matches(k.ID, k.Test) }) {
 		f.DoubtNovelty()
 	}
 	return false

@@ -60,7 +60,7 @@ func isAcceptedByFile(race *races.Race, replayed *racefile.RaceFile) bool {
 	saved, _ := racefile.Saved(replayed.Dir) // a damaged file accepts nothing
 	return slices.ContainsFunc(saved, func(f *racefile.RaceFile) bool {
 		failsAtSameLine := f.Race.Test.Name == race.Test.Name && f.Race.Failure.Place.String() == race.Failure.Place.String()
-		isSameRace := failsAtSameLine || race.HasID(f.Race.ID, f.Race.Test.Name)
+		isSameRace := failsAtSameLine || race.Identity().Matches(f.Race.ID, f.Race.Test.Name)
 		return f.Accepted != "" && f.Race.ID != replayed.Race.ID && isSameRace
 	})
 }
@@ -72,7 +72,7 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 		l.note(NoteSaved, verdict.Passed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
 	}
 	if r.Outcome == similar.Passes && slices.ContainsFunc(f.Args, mask.HasStandIn) {
-		result := similar.Untested.Result(l.policyFor(f.Race.ID))
+		result := similar.Untested.Result(l.policyFor(f))
 		l.note(NoteUntested, result, "%s was found with a flag whose value is masked, and passes without it: pass that flag again, or remove it from args in %s", f.Race.ID, userfile.Relative(f.Path))
 		return
 	}
@@ -82,7 +82,7 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 		return
 	}
 	id := f.Race.ID
-	policy := l.policyFor(id)
+	policy := l.policyFor(f)
 	policy.NeedsOtherTags = r.Outcome == similar.Absent && needsOtherTags(f, s)
 	result := r.Outcome.Result(policy)
 	switch r.Outcome {
@@ -136,8 +136,8 @@ func remedyForUntested(f *racefile.RaceFile) string {
 	return "if your fix has removed what the finding needs, delete " + userfile.Relative(f.Path) + ", and " + search
 }
 
-func (l *SuiteCollector) policyFor(id string) similar.ReplayPolicy {
-	return similar.ReplayPolicy{Strict: l.Judging.Strict, Accepted: slices.Contains(l.acceptedIDs(), id)}
+func (l *SuiteCollector) policyFor(f *racefile.RaceFile) similar.ReplayPolicy {
+	return similar.ReplayPolicy{Strict: l.Judging.Strict, Accepted: l.Accepts(&f.Race)}
 }
 
 // isFoundByID reports whether the ID of a finding leads to its file, or to an equal one.

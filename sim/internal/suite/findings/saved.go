@@ -136,7 +136,7 @@ func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packa
 			reason = "could not be built for the replay: see above"
 		}
 		for _, f := range files {
-			policy := all[0].policyFor(f.Race.ID)
+			policy := all[0].policyFor(f)
 			policy.Accepted = policy.Accepted || f.Accepted != ""
 			policy.NeedsOtherTags = tagged >= 0 && hasTags(f)
 			result := similar.Absent.Result(policy)

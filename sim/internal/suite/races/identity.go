@@ -108,15 +108,14 @@ func (r *Race) Supersede(id string, others OtherIDs) {
 	r.ID = id
 }
 
-// HasID reports whether an ID that was stored for a failure of some test names the race. A race at an equal line of another
-// spec may have the same OtherIDs, so those count only for that test.
-func (r *Race) HasID(id, test string) bool {
-	failsTest := r.Test.Name == test || slices.Contains(r.Also, test)
-	isOtherID := id == r.OtherIDs.Former || id == r.OtherIDs.Alias
-	if failsTest && isOtherID {
-		return true
+// Identity returns the IDs under which the user may have saved or accepted the race.
+func (r *Race) Identity() ids.FindingIdentity {
+	identity := ids.FindingIdentity{ID: r.ID, Superseded: r.OtherIDs.Superseded, Alias: r.OtherIDs.Alias}
+	identity.Tests = append([]string{r.Test.Name}, r.Also...)
+	if r.OtherIDs.Former != "" {
+		identity.Former = []string{r.OtherIDs.Former}
 	}
-	return id == r.ID || slices.Contains(r.OtherIDs.Superseded, id)
+	return identity
 }
 
 // Identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.

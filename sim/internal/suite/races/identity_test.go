@@ -41,13 +41,13 @@ func TestAStoredIDStaysWithItsSpec(t *testing.T) {
 			stored := raceIn(t, layout, "Old", before...)
 			for _, after := range files {
 				same := raceIn(t, layout, "Old", after...)
-				if !same.HasID(stored.ID, "Old") {
+				if !same.Identity().Matches(stored.ID, "Old") {
 					t.Errorf("%s: the race of %v has lost its ID in %v", layout, before, after)
 				}
 				if len(before) > 1 && len(after) > 1 && same.ID != stored.ID {
 					t.Errorf("%s: the ID of %v has moved in %v", layout, before, after)
 				}
-				if len(after) > 1 && raceIn(t, layout, "New", after...).HasID(stored.ID, "Old") {
+				if len(after) > 1 && raceIn(t, layout, "New", after...).Identity().Matches(stored.ID, "Old") {
 					t.Errorf("%s: another spec of %v has inherited the ID of %v", layout, after, before)
 				}
 			}
@@ -70,7 +70,7 @@ func TestTheSuitesOfTwoPackagesShareNoID(t *testing.T) {
 	if own.ID == health.ID || own.ID == root.ID || health.ID == root.ID {
 		t.Errorf("want three IDs, got %s, %s and %s", own.ID, health.ID, root.ID)
 	}
-	if own.OtherIDs.Superseded != nil || !health.HasID(own.ID, "any test") {
+	if own.OtherIDs.Superseded != nil || !health.Identity().Matches(own.ID, "any test") {
 		t.Errorf("want the released ID in the line's own package, and a match in another, got %+v and %+v", own.OtherIDs, health.OtherIDs)
 	}
 }

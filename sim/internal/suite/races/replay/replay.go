@@ -200,7 +200,7 @@ func (r Replayed) recognizes(a *analysis.FailureAnalysis, v analysis.ControlVerd
 		return false
 	}
 	found := cause.RaceOf(a, v)
-	if found.HasID(r.Race.ID, r.Race.Test.Name) {
+	if found.Identity().Matches(r.Race.ID, r.Race.Test.Name) {
 		return true
 	}
 	// A fix that does not work may still have changed the lines that the ID digests.
