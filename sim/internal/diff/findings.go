@@ -16,57 +16,44 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
-// A replayOutcome is what the replay of one revision's finding shows on the other.
-type replayOutcome int
-
-const (
-	replayPasses replayOutcome = iota
-	replayFails
-	// replayUnfit means that the scenario does not load, or that its check fails without the faults too.
-	replayUnfit
-)
-
-// A novelty says whether the change has introduced a finding.
-type novelty int
-
-const (
-	introduced novelty = iota
-	inherited
-	undecided
-)
-
 // evidence is what is known about a finding of the working tree.
 type evidence struct {
 	// onBase is the outcome of the replay on the base. searched reports that the base has had the same search, with its own checks.
-	onBase   replayOutcome
+	onBase   finding.RevisionPresence
 	searched bool
 	// unrelated reports that the failing run executes no changed code, and marked that the line at fault is a changed one.
 	unrelated, marked bool
 }
 
-func (e evidence) novelty() novelty {
+// origin weighs the evidence. A run that executes no changed code is the base's run too, so a replay that passes contradicts it.
+func (e evidence) origin() finding.ChangeOrigin {
+	onBase := e.onBase
+	isSuggested := e.searched || e.marked
 	switch {
-	case e.onBase == replayFails, e.unrelated && e.onBase == replayUnfit:
-		return inherited
-	case !e.unrelated && (e.onBase == replayPasses || e.searched || e.marked):
-		return introduced
+	case e.unrelated && onBase == finding.Absent:
+		onBase = finding.PresenceUnknown
+	case e.unrelated:
+		onBase = finding.Present
+	case onBase == finding.PresenceUnknown && isSuggested:
+		onBase = finding.Absent
 	}
-	return undecided
+	return finding.Compare(onBase, finding.Present)
 }
 
 // decide withholds a finding that the base has too, and makes one doubtful of which the base cannot tell that.
 func (c *OperatorPair) decide(candidate triage.Arrival) triage.Decision {
-	f, found := candidate.Finding, introduced
+	f := candidate.Finding
+	found := finding.Introduced
 	if c.shared[f.ID] {
-		found = inherited
+		found = finding.Inherited
 	} else if candidate.IsNew { // otherwise the first failure of its finding has decided
-		found = c.examine(candidate).novelty()
+		found = c.examine(candidate).origin()
 	}
 	switch {
-	case found == inherited:
+	case found == finding.Inherited:
 		c.shared[f.ID], f.Known = true, &finding.Known{ID: f.ID}
 		return triage.Withhold
-	case found == introduced:
+	case found == finding.Introduced:
 		f.MarkIntroduced()
 	case f.Doubt != "":
 	case c.Head.Scope.Interrupted():
@@ -81,7 +68,7 @@ func (c *OperatorPair) decide(candidate triage.Arrival) triage.Decision {
 // base also gets the search that has found the schedule.
 func (c *OperatorPair) examine(candidate triage.Arrival) evidence {
 	f := candidate.Finding
-	e := evidence{onBase: replayUnfit}
+	e := evidence{onBase: finding.PresenceUnknown}
 	var from *lead
 	if f.Diagnosis != nil {
 		e.unrelated = c.tracker.isUnrelated(f.Diagnosis.Run)
@@ -90,11 +77,11 @@ func (c *OperatorPair) examine(candidate triage.Arrival) evidence {
 	if !stop.Aborted(c.Head.Scope.Context()) && c.mirrorInputs() == nil {
 		e.onBase = replayOn(c.Base, candidate.Scenario(), f)
 	}
-	if e.onBase != replayFails && len(f.Schedule) > 0 && from != nil {
+	if e.onBase != finding.Present && len(f.Schedule) > 0 && from != nil {
 		_ = c.Base.DoAll(func(t *loop.T) { e.searched = c.searchBase(t, from, c.round) }) // an error leaves the search incomplete
 	}
 	if _, has := c.base.Found[f.ID]; has {
-		e.onBase = replayFails
+		e.onBase = finding.Present
 	}
 	e.marked = !c.Head.Scope.Interrupted() && slices.ContainsFunc(c.Sheet.Code.Functions, func(in *coverage.ChangedFunction) bool {
 		return slices.ContainsFunc(in.Blocks, func(b *coverage.ChangedBlock) bool {
@@ -104,11 +91,12 @@ func (c *OperatorPair) examine(candidate triage.Arrival) evidence {
 	return e
 }
 
-// replayOn runs the scenario of another revision's finding with the pipeline's operator, CRDs and roles.
-func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutcome {
+// replayOn runs the scenario of another revision's finding with the pipeline's operator, CRDs and roles. The presence is unknown
+// if the scenario does not load, or if its check fails without the faults too.
+func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) finding.RevisionPresence {
 	doc, err := yamledit.Parse(text)
 	if err != nil || len(text) == 0 {
-		return replayUnfit
+		return finding.PresenceUnknown
 	}
 	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", setup.ReplayName, "")
 	given := yamledit.Field(doc.Root, "given")
@@ -119,12 +107,12 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutco
 	path := p.Scratch.ReplayPath()
 	text, err = doc.Bytes()
 	if err != nil || history.WriteFile(filepath.Dir(path), filepath.Base(path), text) != nil {
-		return replayUnfit
+		return finding.PresenceUnknown
 	}
-	run := func(withFaults bool) replayOutcome {
+	run := func(withFaults bool) finding.RevisionPresence {
 		l, err := p.Runner.Load(p.Scratch.Selection(), path)
 		if err != nil {
-			return replayUnfit
+			return finding.PresenceUnknown
 		}
 		p.Subject.UseCurrentRoles(l.Scenario)
 		if !withFaults {
@@ -132,21 +120,21 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutco
 		}
 		switch r := loop.Run(p.Scope.Context(), loop.Case{World: l, Seed: p.Runner.Seed}); {
 		case r.Status != run.Judged, slices.Contains(r.Result.UntracedChecks(), f.Cause.Check):
-			return replayUnfit
+			return finding.PresenceUnknown
 		case slices.Contains(r.Failed(), f.Cause.Check):
-			return replayFails
+			return finding.Present
 		}
-		return replayPasses
+		return finding.Absent
 	}
 	return judgeReplay(f, run)
 }
 
 // judgeReplay returns what the replay of a finding shows. run runs its scenario, with or without the faults. A finding
 // that needs faults is confirmed only if its check fails with them and not without them.
-func judgeReplay(f *finding.Finding, run func(withFaults bool) replayOutcome) replayOutcome {
+func judgeReplay(f *finding.Finding, run func(withFaults bool) finding.RevisionPresence) finding.RevisionPresence {
 	outcome := run(true)
-	if outcome == replayFails && len(f.Schedule) > 0 && run(false) == replayFails {
-		return replayUnfit // the check expects the behaviour of the other revision
+	if outcome == finding.Present && len(f.Schedule) > 0 && run(false) == finding.Present {
+		return finding.PresenceUnknown // the check expects the behaviour of the other revision
 	}
 	return outcome
 }

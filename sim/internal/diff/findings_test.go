@@ -14,18 +14,18 @@ func TestOnlyAReplayWithFaultsNeedsAControl(t *testing.T) {
 	for _, test := range []struct {
 		name                string
 		finding             *finding.Finding
-		with, without, want replayOutcome
+		with, without, want finding.RevisionPresence
 		runs                int
 	}{
-		{"no faults, and it fails", faultFree, replayFails, replayFails, replayFails, 1},
-		{"no faults, and it passes", faultFree, replayPasses, replayPasses, replayPasses, 1},
-		{"it fails only with the faults", faulted, replayFails, replayPasses, replayFails, 2},
-		{"it fails without the faults too", faulted, replayFails, replayFails, replayUnfit, 2},
-		{"it passes with the faults", faulted, replayPasses, replayFails, replayPasses, 1},
-		{"it does not load", faulted, replayUnfit, replayUnfit, replayUnfit, 1},
+		{"no faults, and it fails", faultFree, finding.Present, finding.Present, finding.Present, 1},
+		{"no faults, and it passes", faultFree, finding.Absent, finding.Absent, finding.Absent, 1},
+		{"it fails only with the faults", faulted, finding.Present, finding.Absent, finding.Present, 2},
+		{"it fails without the faults too", faulted, finding.Present, finding.Present, finding.PresenceUnknown, 2},
+		{"it passes with the faults", faulted, finding.Absent, finding.Present, finding.Absent, 1},
+		{"it does not load", faulted, finding.PresenceUnknown, finding.PresenceUnknown, finding.PresenceUnknown, 1},
 	} {
 		runs := 0
-		got := judgeReplay(test.finding, func(faults bool) replayOutcome {
+		got := judgeReplay(test.finding, func(faults bool) finding.RevisionPresence {
 			if runs++; faults {
 				return test.with
 			}
@@ -38,16 +38,16 @@ func TestOnlyAReplayWithFaultsNeedsAControl(t *testing.T) {
 }
 
 func TestAFindingIsNewOnlyOnEvidence(t *testing.T) {
-	for e, want := range map[evidence]novelty{
-		{onBase: replayPasses}:                  introduced,
-		{onBase: replayFails, marked: true}:     inherited,
-		{onBase: replayUnfit}:                   undecided,
-		{onBase: replayUnfit, searched: true}:   introduced,
-		{onBase: replayUnfit, marked: true}:     introduced,
-		{onBase: replayUnfit, unrelated: true}:  inherited,
-		{onBase: replayPasses, unrelated: true}: undecided,
+	for e, want := range map[evidence]finding.ChangeOrigin{
+		{onBase: finding.Absent}:                           finding.Introduced,
+		{onBase: finding.Present, marked: true}:            finding.Inherited,
+		{onBase: finding.PresenceUnknown}:                  finding.UnknownOrigin,
+		{onBase: finding.PresenceUnknown, searched: true}:  finding.Introduced,
+		{onBase: finding.PresenceUnknown, marked: true}:    finding.Introduced,
+		{onBase: finding.PresenceUnknown, unrelated: true}: finding.Inherited,
+		{onBase: finding.Absent, unrelated: true}:          finding.UnknownOrigin,
 	} {
-		if got := e.novelty(); got != want {
+		if got := e.origin(); got != want {
 			t.Errorf("%+v: got %d, want %d", e, got, want)
 		}
 	}

@@ -169,7 +169,9 @@ func (c *OperatorPair) findFixed() (fixed []*finding.Finding) {
 			t.Await(never)
 		}
 		for _, g := range c.Base.Triage.Findings.Groups {
-			if f := &g.Shown; f.Doubt == "" && c.Head.Triage.Findings.WithID(f.ID) == nil && replayOn(c.Head, c.base.Found[f.ID], f) == replayPasses {
+			f := &g.Shown
+			mayBeFixed := f.Doubt == "" && c.Head.Triage.Findings.WithID(f.ID) == nil
+			if mayBeFixed && finding.Compare(finding.Present, replayOn(c.Head, c.base.Found[f.ID], f)) == finding.Fixed {
 				fixed = append(fixed, f)
 			}
 		}
