@@ -67,10 +67,11 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 		return nil, err
 	}
 	dir = filepath.Join(dir, b.Dir)
+	env := relocation{from: b.Root, to: b.rootOfMirror(side)}.apply(b.sandbox.Env)
 	return &suite.BuiltSuite{
 		// One test runs at a time, because the counters of the blocks do not say which test has run them.
 		Options: suite.Options{Seed: b.Seed, Parallel: 1, Start: b.start, Stuck: launch.DefaultStuck, Kubernetes: b.sandbox.Kubernetes},
-		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.Path, Dir: root},
+		Binary:  built, Dir: dir, Env: append(env, "PWD="+dir), Module: suite.Module{Path: b.module.Path, Dir: root},
 	}, os.MkdirAll(dir, 0o755)
 }
 

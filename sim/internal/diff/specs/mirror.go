@@ -18,7 +18,7 @@ func (c *comparison) mirror(side coverage.Side) (string, error) {
 	if c.mirrors[side] != "" {
 		return c.mirrors[side], nil
 	}
-	to := filepath.Join(c.sandbox.Dir, strconv.Itoa(int(side)), filepath.Base(c.Root))
+	to := c.rootOfMirror(side)
 	inRepository := relative(c.Root, c.module.Dir)
 	m := mirror{roots: [2]string{c.Base.Dir, c.Root}, to: to, side: side, changed: map[string]coverage.Side{}}
 	for _, name := range c.files {
@@ -35,6 +35,10 @@ func (c *comparison) mirror(side coverage.Side) (string, error) {
 	}
 	c.mirrors[side] = filepath.Join(to, inRepository)
 	return c.mirrors[side], nil
+}
+
+func (c *comparison) rootOfMirror(side coverage.Side) string {
+	return filepath.Join(c.sandbox.Dir, strconv.Itoa(int(side)), filepath.Base(c.Root))
 }
 
 type mirror struct {

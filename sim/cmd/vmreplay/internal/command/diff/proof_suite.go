@@ -5,19 +5,20 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // suiteExplanations replace those explanations that give advice about a scenario.
@@ -37,22 +38,26 @@ func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg
 	if f.Race.Advice != "" {
 		return fmt.Errorf("--prove: expected a finding, found the advice %s, which fails no run: add an assertion that objects to it, and search again", f.Race.ID)
 	}
-	onBase := *f
-	onBase.Dir = c.files.Path(f.Dir)
-	if onBase.Dir == "" {
+	if c.files.Path(f.Dir) == "" {
 		return fmt.Errorf("--prove: expected a finding of this repository, found %s, whose package is %s: run the command there", arg.Text, f.Dir)
 	}
-	here, err := c.replayHere(ctx, f)
+	head, release, err := launch.Open(ctx, f, c.SuiteBuild)
 	if err != nil {
 		return err
 	}
-	base, err := c.replayOnBase(ctx, &onBase)
+	defer release()
+	j := &findings.Judging{Runner: execute.Simulate(c.Search.T), Jobs: c.Search.Jobs}
+	here, err := findings.ReplayNamed(ctx, j, head, f, c.Search.Seed, c.SuiteBuild.Stderr)
+	if err != nil {
+		return err
+	}
+	base, dirOnBase, err := c.replayOnBase(ctx, j, head, &f.Race)
 	if err != nil {
 		return fmt.Errorf("cannot replay %s on %s: %s", arg.Text, c.Base, c.files.Relative(err.Error()))
 	}
 	t := ScenarioPair{
 		Scenario: f.Race.ID, Path: userfile.Relative(f.Path), Outcome: judgeReplays(base.Outcome, here.Outcome),
-		OnBase: failedTest(base, onBase.Dir), Here: failedTest(here.Replayed, f.Dir),
+		OnBase: failedTest(base, dirOnBase), Here: failedTest(here.Replayed, f.Dir),
 		Replay: "vmreplay show " + shellword.Quote(arg.Text), Nearby: &here.Attempts,
 	}
 	t.Message = suiteExplanations[t.Outcome]
@@ -75,47 +80,54 @@ func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg
 	return nil
 }
 
-func (c *WorkingChange) replayHere(ctx context.Context, f *racefile.RaceFile) (*findings.NamedReplay, error) {
-	s, release, err := launch.Open(ctx, f, c.SuiteBuild)
+// replayOnBase builds the base's version of a race's test as test --base does, and replays the race there. It also returns the
+// folder of that test in the base.
+func (c *WorkingChange) replayOnBase(ctx context.Context, j *findings.Judging, head *suite.BuiltSuite, race *races.Race) (_ replay.Replayed, dir string, _ error) {
+	changed, err := c.files.ChangedFiles(ctx)
 	if err != nil {
-		return nil, err
+		return replay.Replayed{}, "", err
+	}
+	dir = specs.FindMoves(c.Repository.Root, c.files.Dir, changed).FolderOfTest(head, race.Test)
+	if dir == "" {
+		return replay.Replayed{Outcome: similar.Absent}, "", nil
+	}
+	build := specs.BaseBuild{Options: c.SuiteBuild, Files: c.files, Dir: dir}
+	build.Options.Options = head.Options
+	base, release, err := build.Build(ctx, head)
+	if err != nil {
+		return replay.Replayed{}, "", err
 	}
 	defer release()
-	j := &findings.Judging{Runner: execute.Simulate(c.Search.T), Jobs: c.Search.Jobs}
-	return findings.ReplayNamed(ctx, j, s, f, c.Search.Seed, c.SuiteBuild.Stderr)
+	r, err := replay.Run(ctx, base, race, j.Runner, j.Jobs)
+	return r, dir, err
 }
 
-func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) (replay.Replayed, error) {
-	if !userfile.Exists(f.Dir) {
-		return replay.Replayed{Outcome: similar.Absent}, nil
+// presenceAfter returns what a replay says about its race.
+func presenceAfter(status similar.ReplayStatus) finding.RevisionPresence {
+	switch status {
+	case similar.Fails, similar.FailsNearby:
+		return finding.Present
+	case similar.Passes:
+		return finding.Absent
+	default:
+		return finding.PresenceUnknown
 	}
-	if err := c.files.PrepareForTests(ctx); err != nil {
-		return replay.Replayed{}, err
-	}
-	build := c.SuiteBuild
-	build.Env = revision.WithoutRepository(build.Env)
-	s, release, err := launch.Open(ctx, f, build)
-	if err != nil {
-		return replay.Replayed{}, err
-	}
-	defer release()
-	return replay.Run(ctx, s, &f.Race, execute.Simulate(c.Search.T), c.Search.Jobs)
 }
 
 // judgeReplays returns what the replays of a suite's finding on the base and on the working tree say about a fix.
 func judgeReplays(base, here similar.ReplayStatus) outcome {
-	result := here.Result(similar.ReplayPolicy{Strict: true})
+	origin := finding.Compare(presenceAfter(base), presenceAfter(here))
 	switch {
-	case !result.HasRun() || base == similar.Inconclusive:
-		return noVerdict
-	case base == similar.Passes && result == verdict.Passed:
+	case origin == finding.Fixed:
+		return proven
+	case origin == finding.Unseen:
 		return greenOnBoth
+	case base == similar.Inconclusive, here == similar.Inconclusive:
+		return noVerdict
 	case base == similar.Passes && here != similar.Untested:
 		return inverted
-	case base != similar.Fails && base != similar.FailsNearby:
+	case presenceAfter(base) != finding.Present:
 		return notExercised
-	case result == verdict.Passed:
-		return proven
 	case here == similar.FailsNearby:
 		return redNearby
 	case here == similar.Untested:
