@@ -7,13 +7,15 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -23,10 +25,11 @@ type earlierSuite struct {
 	suite    *suite.BuiltSuite
 	unusable error
 	releases []func()
+	// lines maps the suite's source to that of the working tree.
+	lines *lineMap
+	// formerTests holds the suite's test for each renamed one, by the name in the working tree. It is nil until the suite lacks a test.
+	formerTests map[string]wire.Test
 }
-
-// canAnswer is also true for a base that lacks the suite, because that base has none of its failures.
-func (e *earlierSuite) canAnswer() bool { return e.unusable == nil }
 
 // close does nothing for nil.
 func (e *earlierSuite) close() {
@@ -38,34 +41,32 @@ func (e *earlierSuite) close() {
 	}
 }
 
-// buildBase builds the base's own version of the suite. If that fails in place, the build in the copy tells the user why, because
-// the compiler would name the files of the overlay.
-func (j *suiteJudge) buildBase(ctx context.Context) *earlierSuite {
+// baseOf returns the suite of the base that has a test of the working tree, or that would have it. Each is built once. If its build
+// fails in place, the build in the copy tells the user why, because the compiler would name the files of the overlay.
+func (j *suiteJudge) baseOf(ctx context.Context, test wire.Test) *earlierSuite {
+	dir := j.moves.FolderOfTest(j.head, test)
+	if j.bases[dir] != nil {
+		return j.bases[dir]
+	}
 	e := &earlierSuite{}
-	dir := j.change.folderOnBase(userfile.RealPath(j.head.Dir))
+	j.bases[dir] = e
 	if dir == "" {
 		return e
 	}
+	ctx = stop.WithoutDeadline(ctx)
 	files := j.change.base
-	if overlay := j.overlayFor(ctx, files, dir); overlay != nil && j.build(ctx, e, earlierBuild{files, dir, overlay, silent}) == nil {
-		return e
+	if overlay := j.overlayFor(ctx, files, dir); overlay != nil {
+		if j.build(ctx, e, specs.BaseBuild{Files: files, Dir: dir, Overlay: overlay}, silent) == nil {
+			return e
+		}
 	}
-	e.unusable = j.build(ctx, e, earlierBuild{files: files, dir: dir, streams: j.options.Streams})
+	e.unusable = j.build(ctx, e, specs.BaseBuild{Files: files, Dir: dir}, j.options.Streams)
 	return e
-}
-
-// An earlierBuild says how to build the package in the folder dir of a copy.
-type earlierBuild struct {
-	files *revision.Copy
-	dir   string
-	// overlay, if not nil, builds the package in the working tree.
-	overlay map[string][]byte
-	streams console.Streams
 }
 
 var silent = console.Streams{Stdout: io.Discard, Stderr: io.Discard}
 
-// overlayFor returns earlierBuild.overlay.
+// overlayFor returns the files with which the package in the folder dir of a copy can be compiled in the working tree, or nil if it cannot.
 func (j *suiteJudge) overlayFor(ctx context.Context, files *revision.Copy, dir string) map[string][]byte {
 	hasMoved := dir != files.Path(j.head.Dir)
 	if len(j.undone) == 0 || hasMoved || !launch.CanReplaceFiles(ctx, j.head, j.options.Options) {
@@ -76,14 +77,15 @@ func (j *suiteJudge) overlayFor(ctx context.Context, files *revision.Copy, dir s
 
 // buildOldCode builds the tests of the working tree with the base's code. They often need the new code, so a failure is silent.
 func (j *suiteJudge) buildOldCode(ctx context.Context) *earlierSuite {
+	ctx = stop.WithoutDeadline(ctx)
 	files, err := j.change.repository.Copy(ctx, j.change.base.Revision)
 	if err != nil {
 		return &earlierSuite{unusable: err}
 	}
-	e := &earlierSuite{releases: []func(){files.Remove}}
+	e := &earlierSuite{releases: []func(){files.Remove}, formerTests: map[string]wire.Test{}}
 	if e.unusable = j.copyTests(ctx, files); e.unusable == nil {
 		dir := files.Path(j.head.Dir)
-		e.unusable = j.build(ctx, e, earlierBuild{files, dir, j.overlayFor(ctx, files, dir), silent})
+		e.unusable = j.build(ctx, e, specs.BaseBuild{Files: files, Dir: dir, Overlay: j.overlayFor(ctx, files, dir)}, silent)
 	}
 	return e
 }
@@ -119,48 +121,16 @@ func copyOrRemove(from, to string) error {
 	return errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, text, 0o755))
 }
 
-// build sets e.suite.
-func (j *suiteJudge) build(ctx context.Context, e *earlierSuite, b earlierBuild) error {
-	files := b.files
-	dir := b.dir
-	if err := files.PrepareForTests(ctx); err != nil {
+// build gives e its suite.
+func (j *suiteJudge) build(ctx context.Context, e *earlierSuite, b specs.BaseBuild, streams console.Streams) error {
+	b.Options = j.options.Options
+	b.Options.Streams = streams
+	built, release, err := b.Build(ctx, j.head)
+	if err != nil {
 		return err
 	}
-	o := j.options.Options
-	o.Streams = b.streams
-	o.Env = revision.WithoutRepository(o.Env)
-	variant := launch.SuiteVariant{Dir: dir}
-	isInPlace := b.overlay != nil
-	if isInPlace {
-		variant = launch.SuiteVariant{Dir: userfile.RealPath(j.head.Dir), Files: b.overlay}
-	}
-	built, release, err := launch.BuildVariant(ctx, j.head, variant, o)
-	if err != nil {
-		return errors.New(files.Relative(err.Error()))
-	}
-	if isInPlace {
-		built.Dir = dir
-		built.Module.CompiledIn = built.Module.Dir
-		built.Module.Dir = files.Path(built.Module.Dir)
-	}
-	built.Args = relocated(built.Args, files)
-	built.Env = append(relocated(revision.WithoutRepository(built.Env), files), "PWD="+dir)
 	e.suite = built
+	e.lines = newLineMap(built.Module, j.head.Module)
 	e.releases = append(e.releases, release)
 	return nil
-}
-
-// relocated makes the flags and variables that name a file of the working tree name that of a copy, such as a folder of CRDs.
-func relocated(words []string, files *revision.Copy) []string {
-	words = slices.Clone(words)
-	for i, word := range words {
-		name, value, _ := strings.Cut(word, "=")
-		if !filepath.IsAbs(value) {
-			continue
-		}
-		if moved := files.Path(value); moved != "" && userfile.Exists(moved) {
-			words[i] = name + "=" + moved
-		}
-	}
-	return words
 }

@@ -3,17 +3,17 @@ package racegate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A suiteJudge finds the origins of the races of one suite.
@@ -23,147 +23,156 @@ type suiteJudge struct {
 	head   *suite.BuiltSuite
 	report *races.SuiteReport
 	suiteChange
-	// base is the base as it is, and oldCode the base with the tests of the working tree. Each is nil until a race needs it.
-	base, oldCode *earlierSuite
 	// isAccepted reports whether a race is known without the base.
 	isAccepted func(*races.Race) bool
-	// note adds a sentence to the report.
-	note func(string)
-	// origins is the result of judge, and plainRuns holds the results of plainRun.
-	origins   map[string]findings.RaceOrigin
-	plainRuns map[*suite.BuiltSuite]*suite.SuiteResult
-	// asked holds the races about which the base has been asked.
-	asked []*races.Race
-	// formerTests holds the base's test for each renamed one. It is nil until the base lacks a test.
-	formerTests map[string]wire.Test
+
+	// moves says in which folder the base has each test, and bases holds the suite of each such folder once a failure has needed it.
+	moves *specs.TestMoves
+	bases map[string]*earlierSuite
+	// oldCode is the base with the tests of the working tree. It is nil until a race needs it.
+	oldCode *earlierSuite
+	log     *runLog
+	// origins holds the origin of each race by its ID.
+	origins map[string]findings.RaceOrigin
+	// failedBy names the first finding or broken test that fails the change. No later answer of the base can change the exit code.
+	failedBy string
 }
 
-// judge returns the origins of the report's races by their IDs. It may finish, replace and add races. After a signal, the races
-// that it has not come to are unjudged.
+// judge returns the origins of the report's races by their IDs. It may finish, replace and add races. If a signal or the deadline
+// ends ctx, whatever the base has not got leaves the change without a verdict.
 func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin, error) {
+	j.origins = map[string]findings.RaceOrigin{}
+	j.log = newRunLog()
+	j.moves = j.change.moves()
+	j.bases = map[string]*earlierSuite{}
 	defer func() {
-		j.base.close()
+		for _, base := range j.bases {
+			base.close()
+		}
 		j.oldCode.close()
 	}()
 	if err := j.finishAnalyses(ctx); err != nil {
 		return nil, err
 	}
-	j.origins = map[string]findings.RaceOrigin{}
-	j.plainRuns = map[*suite.BuiltSuite]*suite.SuiteResult{}
-	interrupted := findings.RaceOrigin{Kind: findings.Unjudged, Evidence: "the comparison with the base was interrupted"}
+	if err := j.judgeBroken(ctx); err != nil {
+		return nil, err
+	}
 	for _, race := range j.report.Races {
 		if race.IsUnfinished || !races.IsOfFailingTest(race) || j.isAccepted(race) {
 			continue
 		}
 		origin, err := j.originOf(ctx, race)
 		if ctx.Err() != nil {
-			origin = interrupted
+			origin = findings.RaceOrigin{Evidence: describeEnd(ctx, "it"), Remedy: remedyForEnd(ctx)}
 		} else if err != nil {
 			return nil, err
 		}
-		j.origins[race.ID] = origin
+		j.setOrigin(race, origin)
 	}
-	err := j.judgeBroken(ctx)
-	if err == nil {
-		err = newRepeatJudge(j).judgeRepeats(ctx)
-	}
-	if ctx.Err() != nil && err != nil {
-		j.report.NoVerdict = cmp.Or(j.report.NoVerdict, interrupted.Evidence)
-		err = nil
-	}
-	return j.origins, err
+	return j.origins, (&repeatJudge{suite: j}).judgeRepeats(ctx)
 }
 
-// baseSuite builds the base at the first call.
-func (j *suiteJudge) baseSuite(ctx context.Context) *earlierSuite {
-	if j.base == nil {
-		j.base = j.buildBase(ctx)
+// describeEnd says why the base has not got something, and what the user can do about that. ctx has ended.
+func describeEnd(ctx context.Context, what string) string {
+	reason := "the command was interrupted"
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		reason = "the time has ended"
 	}
-	return j.base
+	return fmt.Sprintf("%s before %s was compared with the base: %s", reason, what, remedyForEnd(ctx))
 }
 
-// originOf asks the base about a race.
+func remedyForEnd(ctx context.Context) string {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return "give --for more time, or leave it out"
+	}
+	return "run the command again"
+}
+
+// setOrigin records the origin of a race, and whether that race fails the change. With --fail-on controller, not every new race does.
+func (j *suiteJudge) setOrigin(race *races.Race, origin findings.RaceOrigin) {
+	j.origins[race.ID] = origin
+	hasFailingClass := j.options.FailOn != finding.ControllerBugLevel || race.Class == races.ControllerBug
+	if origin.Kind == finding.Introduced && hasFailingClass && !j.options.AcceptsAll {
+		j.failedBy = cmp.Or(j.failedBy, race.ID)
+	}
+}
+
+// originOf asks the base about a race. Once the change has failed, the base only replays the race.
 func (j *suiteJudge) originOf(ctx context.Context, race *races.Race) (findings.RaceOrigin, error) {
 	if ctx.Err() != nil {
 		return findings.RaceOrigin{}, ctx.Err()
 	}
 	name := j.change.base.Revision
+	j.log.beginStep("looking for %s on %s", race.ID, name)
 	console.Say(j.options.Stderr, fmt.Sprintf("looking for %s on %s", race.ID, name))
-	j.asked = append(j.asked, race)
-	onBase, err := j.look(ctx, j.baseSuite(ctx), race, true)
-	switch {
-	case err != nil:
+	base := j.baseOf(ctx, race.Test)
+	onBase, err := j.look(ctx, base, race)
+	if err != nil {
 		return findings.RaceOrigin{}, err
-	case onBase.presence == unknown:
-		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: fmt.Sprintf("on %s, %s", name, onBase.evidence)}, nil
-	case onBase.presence == present && j.baseDoubt != "":
-		evidence := fmt.Sprintf("%s has it too, but %s", name, j.baseDoubt)
-		return findings.RaceOrigin{Kind: findings.Unjudged, Evidence: evidence}, nil
-	case onBase.presence == present:
-		return findings.RaceOrigin{Kind: findings.Inherited, Evidence: fmt.Sprintf("%s has it too", name)}, nil
 	}
-	introduced := findings.RaceOrigin{Kind: findings.Introduced, Evidence: fmt.Sprintf("it is new: on %s, %s", name, onBase.evidence)}
-	if race.Class == races.TestRace || !j.edits.ChangesCode {
+	origin := findings.RaceOrigin{Kind: finding.Compare(onBase.presence, finding.Present)}
+	switch {
+	case origin.Kind == finding.UnknownOrigin:
+		origin.Evidence = fmt.Sprintf("on %s, %s", name, onBase.evidence)
+		origin.Remedy = "name a base on which its test builds and passes"
+	case origin.Kind == finding.Inherited && j.baseDoubt != "":
+		origin.Kind = finding.UnknownOrigin
+		origin.Evidence = fmt.Sprintf("%s has it too, but %s", name, j.baseDoubt)
+		origin.Remedy = remedyForDoubt
+	case origin.Kind == finding.Inherited:
+		origin.Evidence = fmt.Sprintf("%s has it too", name)
+	case j.failedBy != "":
+		origin.Evidence = fmt.Sprintf("it seems new: on %s, %s; the comparison ends there, because %s fails the change already", name, onBase.evidence, j.failedBy)
+	default:
+		origin.Evidence = fmt.Sprintf("it is new: on %s, %s", name, onBase.evidence)
+		return j.unlessExposed(ctx, race, onBase, origin)
+	}
+	return origin, nil
+}
+
+// unlessExposed returns the origin of a race that the base's own tests lack. If the race needs an injected error, a new or edited test
+// may merely have found an old mistake. Without such an error, the change adds a flake in any case.
+func (j *suiteJudge) unlessExposed(ctx context.Context, race *races.Race, onBase sighting, introduced findings.RaceOrigin) (findings.RaceOrigin, error) {
+	if race.Class == races.TestRace || !race.Schedule.HasErrors() || !j.edits.ChangesCode {
 		return introduced, nil
 	}
 	if j.oldCode == nil {
 		j.oldCode = j.buildOldCode(ctx)
 	}
-	needsError := race.Schedule.HasErrors()
-	withNewTests, err := j.look(ctx, j.oldCode, race, needsError) // without an error, the answer changes only the wording
-	exposes := fmt.Sprintf("the change's test exposes an old race, which the code of %s has too", name)
+	withNewTests, err := j.look(ctx, j.oldCode, race)
 	switch {
 	case err != nil:
 		return introduced, err
-	case withNewTests.presence == unknown && onBase.lacksTest && needsError:
-		return otherTests{j}.originOf(ctx, race, introduced)
-	case withNewTests.presence != present:
+	case withNewTests.presence == finding.PresenceUnknown && onBase.lacksTest:
+		return otherTests{j, j.baseOf(ctx, race.Test)}.originOf(ctx, race, introduced)
+	case withNewTests.presence != finding.Present:
 		return introduced, nil
-	case needsError:
-		return exposed(exposes), nil
 	}
-	return findings.RaceOrigin{Kind: findings.Introduced, Evidence: exposes + "; it needs no injected error, so the change adds a flake"}, nil
+	return j.exposed(fmt.Sprintf("the change's test exposes an old race, which the code of %s has too", j.change.base.Revision)), nil
 }
 
 // exposed returns the origin of an old race that fails the change's test only after an injected error.
-func exposed(evidence string) findings.RaceOrigin {
-	return findings.RaceOrigin{Kind: findings.Exposed, Evidence: evidence + "; the search has seen it only after an injected error, which is no flake"}
-}
-
-// plainTest returns a test or spec from a suite's run without faults, or nil if that run lacks it.
-func (j *suiteJudge) plainTest(ctx context.Context, s *suite.BuiltSuite, name string) (*suite.TestRun, error) {
-	r, err := j.plainRun(ctx, s)
-	if err != nil {
-		return nil, err
+func (j *suiteJudge) exposed(evidence string) findings.RaceOrigin {
+	if j.baseDoubt != "" {
+		return findings.RaceOrigin{Evidence: evidence + ", but " + j.baseDoubt, Remedy: remedyForDoubt}
 	}
-	return r.Test(name), nil
+	return findings.RaceOrigin{Kind: finding.Exposed, Evidence: evidence + "; the search has seen it only after an injected error, which is no flake"}
 }
 
-// plainRun runs a suite without faults, once.
-func (j *suiteJudge) plainRun(ctx context.Context, s *suite.BuiltSuite) (_ *suite.SuiteResult, err error) {
-	if j.plainRuns[s] == nil {
-		j.plainRuns[s], err = j.run(ctx, s, s.Case(s.Seed, &suite.FaultPlan{KeepsPassed: true}))
-	}
-	return j.plainRuns[s], err
-}
+// remedyForDoubt is for a race that the base may have only because it runs with a part of the change.
+const remedyForDoubt = "let the base run without any part of the change"
 
-// runRace runs the schedule of a race. Its last test then also fails for a data race, if the race is one.
-func (j *suiteJudge) runRace(ctx context.Context, s *suite.BuiltSuite, race *races.Race) (*suite.SuiteResult, error) {
-	return runWith(ctx, symptom.RunnerFor(s, race, j.options.Runner), s, s.Case(race.Schedule.Seed, race.Schedule.Plan()))
-}
-
-// finishAnalyses completes what the end of the search has cut short, for at most as long again. An old race would otherwise leave
-// the change without a verdict, only because the search has met that race late.
+// finishAnalyses completes what the end of the search has cut short. An old race would otherwise leave the change without a verdict,
+// only because the search has met that race late.
 func (j *suiteJudge) finishAnalyses(ctx context.Context) error {
-	ctx, release := stop.After(ctx, j.limits.For)
-	defer release()
+	j.log.beginStep("finishing the analyses that the end of the search has cut short")
 	var failure error
 	isFinished := func(race *races.Race) bool {
 		if race == nil || !race.IsUnfinished || failure != nil || ctx.Err() != nil {
 			return false
 		}
 		var found *races.SuiteReport
-		found, failure = search.Finish(ctx, j.head, race, search.Options{Run: j.options.Runner, Jobs: j.options.Jobs})
+		found, failure = search.Finish(ctx, j.head, race, j.searchOptions())
 		return failure == nil && j.takeFinished(found)
 	}
 	all := j.report.Races
@@ -212,7 +221,7 @@ func (j *suiteJudge) takeRepeat(race *races.Race, origin findings.RaceOrigin) {
 	switch {
 	case i < 0:
 		j.report.Races = append(j.report.Races, race)
-	case origin.IsOld() || j.origins[race.ID].Kind == findings.Introduced:
+	case origin.IsOld() || j.origins[race.ID].Kind == finding.Introduced:
 		j.merge(race)
 		return
 	default:
@@ -222,5 +231,5 @@ func (j *suiteJudge) takeRepeat(race *races.Race, origin findings.RaceOrigin) {
 		}
 		j.report.Races[i] = race
 	}
-	j.origins[race.ID] = origin
+	j.setOrigin(race, origin)
 }

@@ -32,10 +32,10 @@ func TestEqualLinesAreFollowedThroughAChange(t *testing.T) {
 }
 
 func TestTheErrorOfANewTestMovesToTheSameLinesOfAnOldOne(t *testing.T) {
-	suiteWith := func(reconcile string) *suite.BuiltSuite {
-		return &suite.BuiltSuite{Module: suite.Module{Dir: testfiles.New(t, map[string]string{"save.go": "Update()\n", "reconcile.go": reconcile})}}
+	moduleWith := func(reconcile string) suite.Module {
+		return suite.Module{Dir: testfiles.New(t, map[string]string{"save.go": "Update()\n", "reconcile.go": reconcile})}
 	}
-	lines := newLineMap(suiteWith("save()\nwork()\nsave()\n"), suiteWith("added()\nsave()\nwork()\nsave()\n"))
+	lines := newLineMap(moduleWith("save()\nwork()\nsave()\n"), moduleWith("added()\nsave()\nwork()\nsave()\n"))
 	update := func(occurrence, caller int) *suite.Operation {
 		stack := []wire.StackLine{{File: "save.go", Line: 1}, {File: "reconcile.go", Line: caller}}
 		return &suite.Operation{Point: engine.Point{Verb: "update", Kind: "Pod", N: occurrence}, Origin: &wire.Origin{Stack: stack}}

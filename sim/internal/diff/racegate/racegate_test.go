@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
@@ -19,21 +20,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
+// pairIn returns a pair whose revisions have some files.
+func pairIn(t *testing.T, race *races.Race, base, head map[string]string) racePair {
+	lines := newLineMap(suite.Module{Dir: testfiles.New(t, base)}, suite.Module{Dir: testfiles.New(t, head)})
+	return racePair{race: seenRace{Race: race}, earlier: &earlierSuite{lines: lines}}
+}
+
 func TestOnlyTheSameRaceIsOld(t *testing.T) {
-	suiteWith := func(code, test string) *suite.BuiltSuite {
-		return &suite.BuiltSuite{Module: suite.Module{Dir: testfiles.New(t, map[string]string{"c.go": code, "c_test.go": test})}}
-	}
 	raceAt := func(id, function string, cause, failure int) *races.Race {
 		return &races.Race{
 			ID: id, Cause: wire.StackLine{File: "c.go", Line: cause, Function: function},
 			Failure: wire.FailedAssertion{Place: wire.StackLine{File: "c_test.go", Line: failure}},
 		}
 	}
-	pair := racePair{
-		race: raceAt("new", "p.Reconcile", 3, 2),
-		head: suiteWith("// moved\nget(kept)\nget(renamed)\n", "// moved\n\texpect(ready)\nexpect(other)\n"),
-		base: suiteWith("get(kept)\nget(original)\n", "expect(ready)\nexpect(other)\n"),
-	}
+	pair := pairIn(t, raceAt("new", "p.Reconcile", 3, 2),
+		map[string]string{"c.go": "get(kept)\nget(original)\n", "c_test.go": "expect(ready)\nexpect(other)\n"},
+		map[string]string{"c.go": "// moved\nget(kept)\nget(renamed)\n", "c_test.go": "// moved\n\texpect(ready)\nexpect(other)\n"})
+	pair.race.sites = []faultSite{{codePlace: codePlace{action: "a late event"}}}
 	for name, c := range map[string]struct {
 		old                   *races.Race
 		hasSameSchedule, want bool
@@ -45,7 +48,7 @@ func TestOnlyTheSameRaceIsOld(t *testing.T) {
 		"another function":                    {raceAt("old", "p.Other", 2, 1), false, false},
 		"another line, which the change kept": {raceAt("old", "p.Reconcile", 1, 1), true, false},
 	} {
-		if got := pair.isSame(c.old, c.hasSameSchedule); got != c.want {
+		if got := pair.isSame(oldRace{seenRace: seenRace{Race: c.old}, hasSameSchedule: c.hasSameSchedule}); got != c.want {
 			t.Errorf("%s: expected %v, found %v", name, c.want, got)
 		}
 	}
@@ -56,7 +59,7 @@ func TestOnlyTheSameRaceIsOld(t *testing.T) {
 	for point, want := range map[string]bool{"controller: create Secret #1": true, "controller: delete Secret #3": false} {
 		old := raceAt("old", "p.Reconcile", 2, 1)
 		old.Schedule = failing(point)
-		if got := pair.isSame(old, false); got != want {
+		if got := pair.isSame(oldRace{seenRace: seenRace{Race: old}}); got != want {
 			t.Errorf("an error of %s: expected %v, found %v", point, want, got)
 		}
 	}
@@ -69,14 +72,15 @@ func TestABaseThatCannotAnswerClearsNothingAndBlamesNothing(t *testing.T) {
 		"broken":      {Outcome: similar.FailsAnyway, Failure: &wire.FailedAssertion{}},
 		"no detector": {Outcome: similar.Absent, NeedsDetector: true},
 	} {
-		if s, isFinal := sightingOfReplay(r); !isFinal || s.presence != unknown {
+		if s, isFinal := sightingOfReplay(r); !isFinal || s.presence != finding.PresenceUnknown {
 			t.Errorf("%s: expected no answer, found %+v", name, s)
 		}
 	}
 	if _, isFinal := sightingOfReplay(replay.Replayed{Outcome: similar.Absent, Race: race, Missing: replay.MissingTest{Name: "earlier"}}); isFinal {
 		t.Error("expected a search of a test whose predecessor is new, found none")
 	}
-	pair := racePair{race: race, head: &suite.BuiltSuite{}, base: &suite.BuiltSuite{}}
+	pair := pairIn(t, race, nil, nil)
+	pair.testInBase = "last"
 	planned := map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 1}}
 	for name, report := range map[string]*races.SuiteReport{
 		"no verdict": {NoVerdict: "stuck", Rounds: 1},
@@ -84,11 +88,11 @@ func TestABaseThatCannotAnswerClearsNothingAndBlamesNothing(t *testing.T) {
 		"unsettled":  {Unsettled: []races.Failed{{}}, Rounds: 1},
 		"no round":   {Trials: planned},
 	} {
-		if s := sightingOfSearch(report, pair, "last"); s.presence != unknown {
+		if s := sightingOfSearch(report, pair); s.presence != finding.PresenceUnknown {
 			t.Errorf("%s: expected no answer, found %+v", name, s)
 		}
 	}
-	if s := sightingOfSearch(&races.SuiteReport{Trials: planned, Rounds: 1}, pair, "last"); s.presence != absent {
+	if s := sightingOfSearch(&races.SuiteReport{Trials: planned, Rounds: 1}, pair); s.presence != finding.Absent {
 		t.Errorf("expected a finished search to clear the base, found %+v", s)
 	}
 }
@@ -108,28 +112,28 @@ func TestASelectionKeepsTheUsersFilters(t *testing.T) {
 
 func TestEqualLinesAndSupersededIDsDoNotMakeARaceOld(t *testing.T) {
 	const text = "first()\n}).Should(Succeed())\nsecond()\n}).Should(Succeed())\n"
-	s := &suite.BuiltSuite{Module: suite.Module{Dir: testfiles.New(t, map[string]string{"a_test.go": text, "b_test.go": text})}}
+	files := map[string]string{"a_test.go": text, "b_test.go": text}
 	raceAt := func(id, file string, line int) *races.Race {
 		at := wire.StackLine{File: file, Line: line}
-		return &races.Race{ID: id, Cause: at, Failure: wire.FailedAssertion{Place: at}}
+		return &races.Race{ID: id, Test: wire.Test{Name: "test"}, Cause: at, Failure: wire.FailedAssertion{Place: at}}
 	}
 	for name, c := range map[string]struct {
 		race, old               *races.Race
 		isSameAssertion, isSame bool
 	}{
 		"a unique line":      {raceAt("new", "a_test.go", 1), raceAt("old", "a_test.go", 1), true, true},
-		"another file":       {raceAt("new", "a_test.go", 1), raceAt("old", "b_test.go", 1), false, true},
+		"another file":       {raceAt("new", "a_test.go", 1), raceAt("old", "b_test.go", 1), false, false},
 		"a repeated line":    {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 2), true, true},
 		"an equal line":      {raceAt("new", "a_test.go", 2), raceAt("old", "a_test.go", 4), false, false},
 		"a superseded ID":    {raceAt("new", "a_test.go", 1), raceAt("shared", "a_test.go", 3), false, false},
 		"the alias of an ID": {raceAt("new", "a_test.go", 1), raceAt("alias", "a_test.go", 3), false, true},
 	} {
 		c.race.OtherIDs = races.OtherIDs{Alias: "alias", Superseded: []string{"shared"}}
-		pair := racePair{race: c.race, head: s, base: s}
-		if got := pair.failsAtSameAssertion(&c.old.Failure); got != c.isSameAssertion {
+		pair := pairIn(t, c.race, files, files)
+		if got := pair.failsAlike(&c.old.Failure); got != c.isSameAssertion {
 			t.Errorf("%s: expected %v for the assertion, found %v", name, c.isSameAssertion, got)
 		}
-		if got := pair.isSame(c.old, true); got != c.isSame {
+		if got := pair.isSame(oldRace{seenRace: seenRace{Race: c.old}, hasSameSchedule: true}); got != c.isSame {
 			t.Errorf("%s: expected %v for the race, found %v", name, c.isSame, got)
 		}
 	}
@@ -137,15 +141,16 @@ func TestEqualLinesAndSupersededIDsDoNotMakeARaceOld(t *testing.T) {
 
 func TestAFlakeCountsEvenIfAnOldTestHasItsID(t *testing.T) {
 	for _, c := range []struct {
-		known, flake, want findings.RaceOriginKind
+		known, flake, want finding.ChangeOrigin
 		shown, also        string
 	}{
-		{findings.Inherited, findings.Introduced, findings.Introduced, "changed", "old"},
-		{findings.Exposed, findings.Unjudged, findings.Unjudged, "changed", "old"},
-		{findings.Inherited, findings.Inherited, findings.Inherited, "old", "changed"},
-		{findings.Introduced, findings.Unjudged, findings.Introduced, "old", "changed"},
+		{finding.Inherited, finding.Introduced, finding.Introduced, "changed", "old"},
+		{finding.Exposed, finding.UnknownOrigin, finding.UnknownOrigin, "changed", "old"},
+		{finding.Inherited, finding.Inherited, finding.Inherited, "old", "changed"},
+		{finding.Introduced, finding.UnknownOrigin, finding.Introduced, "old", "changed"},
 	} {
 		j := &suiteJudge{
+			gate:    &gate{},
 			report:  &races.SuiteReport{Races: []*races.Race{{ID: "id", Test: wire.Test{Name: "old"}}}},
 			origins: map[string]findings.RaceOrigin{"id": {Kind: c.known}},
 		}

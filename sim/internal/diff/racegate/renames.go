@@ -1,10 +1,10 @@
 package racegate
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
@@ -14,37 +14,29 @@ import (
 // This file finds the names that the tests of the working tree have in the base. It compares runs, because the source does not
 // show the names of subtests and of table entries.
 
-// runOnBase runs the schedule of a race on the base. It also returns the race with the names that its tests have there.
-func (j *suiteJudge) runOnBase(ctx context.Context, race *races.Race) (*races.Race, *suite.SuiteResult, error) {
-	renamed := withNames(race, j.formerTests)
-	r, err := j.runRace(ctx, j.base.suite, renamed)
+// runOn runs the schedule of a race on an earlier suite. It also returns the race with the names that its tests have there.
+func (j *suiteJudge) runOn(ctx context.Context, e *earlierSuite, race *races.Race) (*races.Race, *suite.SuiteResult, error) {
+	renamed := withNames(race, e.formerTests)
+	r, err := j.runRace(ctx, e.suite, renamed)
 	if err != nil {
 		return nil, nil, err
 	}
-	isMissing := func(e races.FaultedTest) bool { return r.Test(e.Name) == nil }
-	if j.formerTests != nil || !slices.ContainsFunc(race.Schedule.Entries, isMissing) {
+	isMissing := func(entry races.FaultedTest) bool { return r.Test(entry.Name) == nil }
+	if e.formerTests != nil || !slices.ContainsFunc(race.Schedule.Entries, isMissing) {
 		return renamed, r, nil
 	}
-	if err := j.findRenames(ctx); err != nil {
+	if err := j.findRenames(ctx, e); err != nil {
 		return nil, nil, err
 	}
-	return j.runOnBase(ctx, race)
-}
-
-// isNewTest reports whether the base has a test neither under its name nor under another.
-func (j *suiteJudge) isNewTest(ctx context.Context, name string) (bool, error) {
-	onBase, err := j.plainTest(ctx, j.base.suite, name)
-	if err != nil || onBase != nil {
-		return false, err
+	if renamed = withNames(race, e.formerTests); slices.Equal(renamed.Schedule.Plan().Tests, race.Schedule.Plan().Tests) {
+		return renamed, r, nil
 	}
-	err = j.findRenames(ctx)
-	_, isRenamed := j.formerTests[name]
-	return !isRenamed, err
+	return j.runOn(ctx, e, race)
 }
 
-// findRenames sets formerTests.
-func (j *suiteJudge) findRenames(ctx context.Context) error {
-	before, err := j.plainRun(ctx, j.base.suite)
+// findRenames sets the formerTests of an earlier suite.
+func (j *suiteJudge) findRenames(ctx context.Context, e *earlierSuite) error {
+	before, err := j.plainRun(ctx, e.suite)
 	if err != nil {
 		return err
 	}
@@ -52,7 +44,9 @@ func (j *suiteJudge) findRenames(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	j.formerTests = pairTests(before, after)
+	e.formerTests = pairTests(before, after, func(test wire.Test) func(wire.Test) bool {
+		return j.moves.FormerVersionsOf(j.head, test, e.suite)
+	})
 	return nil
 }
 
@@ -65,7 +59,7 @@ type unpairedTest struct {
 }
 
 // unpairedIn returns the tests of a run that another run lacks, and how many of them follow each common test.
-func unpairedIn(r, other *suite.SuiteResult) (tests []unpairedTest, counts map[string]int) {
+func unpairedIn(r, other *suite.SuiteResult) (tests []*unpairedTest, counts map[string]int) {
 	counts = map[string]int{}
 	after := ""
 	for _, test := range r.Tests {
@@ -74,50 +68,43 @@ func unpairedIn(r, other *suite.SuiteResult) (tests []unpairedTest, counts map[s
 		case other.Test(test.Name) != nil:
 			after = test.Name
 		default:
-			tests = append(tests, unpairedTest{test, after, counts[after]})
+			tests = append(tests, &unpairedTest{test, after, counts[after]})
 			counts[after]++
 		}
 	}
 	return tests, counts
 }
 
-// pairTests gives each test that a change adds one of the tests that it removes, as long as there is any. It prefers the test in
-// the same place of the run, and then the most similar name. A wrong pair cannot pass a new race, because the base's test must
-// still show that race.
-func pairTests(base, head *suite.SuiteResult) map[string]wire.Test {
+// pairTests gives each test that a change adds one of the tests that it removes, as long as there is any. It prefers a test with the
+// same body, which formerVersionsOf recognizes, then the test in the same place of the run, and then the most similar name. A wrong
+// pair cannot pass a new race, because the base's test must still show that race.
+func pairTests(base, head *suite.SuiteResult, formerVersionsOf func(wire.Test) func(wire.Test) bool) map[string]wire.Test {
 	removed, removedAfter := unpairedIn(base, head)
 	added, addedAfter := unpairedIn(head, base)
-	type pairing struct {
-		removed, added unpairedTest
-		score          float64
-	}
-	var all []pairing
+	hasBodyOf := map[*unpairedTest]func(wire.Test) bool{}
 	for _, a := range added {
-		for _, r := range removed {
-			if a.Kind != r.Kind || a.HasSpecs != r.HasSpecs || len(a.Parents) != len(r.Parents) {
-				continue
-			}
-			p := pairing{r, a, replay.Likeness(r.Name, a.Name)}
-			if a.after == r.after && a.position == r.position && addedAfter[a.after] == removedAfter[r.after] {
-				p.score++ // more than any likeness
-			}
-			all = append(all, p)
-		}
+		hasBodyOf[a] = formerVersionsOf(a.Test)
 	}
-	slices.SortStableFunc(all, func(a, b pairing) int { return cmp.Compare(b.score, a.score) })
-	former := map[string]wire.Test{}
-	isTaken := map[string]bool{}
-	for _, p := range all {
-		if _, isPaired := former[p.added.Name]; !isPaired && !isTaken[p.removed.Name] {
-			former[p.added.Name] = p.removed.Test
-			isTaken[p.removed.Name] = true
+	pairs := specs.PairBest(added, removed, func(a, r *unpairedTest) (score float64, mayBePair bool) {
+		score = replay.Likeness(r.Name, a.Name) // at most 1
+		if a.after == r.after && a.position == r.position && addedAfter[a.after] == removedAfter[r.after] {
+			score++
 		}
+		if hasBodyOf[a](r.Test) {
+			score += 2
+		}
+		return score, a.Kind == r.Kind && a.HasSpecs == r.HasSpecs && len(a.Parents) == len(r.Parents)
+	})
+	former := map[string]wire.Test{}
+	for a, r := range pairs {
+		former[a.Name] = r.Test
 	}
 	return former
 }
 
 // withNames returns a copy of a race in which some tests have replaced others, which are given by their names.
 func withNames(race *races.Race, replacements map[string]wire.Test) *races.Race {
+	race = new(*race)
 	for name, test := range replacements {
 		race = new(replay.WithName(*race, name, test))
 	}

@@ -16,6 +16,9 @@ func TestARenamedTestIsNotNew(t *testing.T) {
 		}
 		return r
 	}
+	formerVersionsOf := func(test wire.Test) func(wire.Test) bool {
+		return func(former wire.Test) bool { return test.Name == "starts" && former.Name == "opens the till" }
+	}
 	for name, c := range map[string]struct {
 		base, head []string
 		want       map[string]string
@@ -23,13 +26,14 @@ func TestARenamedTestIsNotNew(t *testing.T) {
 		"a further test":      {[]string{"adds"}, []string{"adds too", "adds"}, nil},
 		"misleading words":    {[]string{"adds one", "adds two"}, []string{"single", "one more"}, map[string]string{"single": "adds one", "one more": "adds two"}},
 		"a rename and a test": {[]string{"opens the till"}, []string{"closes", "opens a till"}, map[string]string{"opens a till": "opens the till"}},
+		"the same body":       {[]string{"opens the till"}, []string{"opens a till", "starts"}, map[string]string{"starts": "opens the till"}},
 		"a container that moves": {
 			[]string{"Till opens", "Till closes", "kept"}, []string{"kept", "Shop closes", "Shop opens"},
 			map[string]string{"Shop opens": "Till opens", "Shop closes": "Till closes"},
 		},
 	} {
 		got := map[string]string{}
-		for added, former := range pairTests(runOf(c.base), runOf(c.head)) {
+		for added, former := range pairTests(runOf(c.base), runOf(c.head), formerVersionsOf) {
 			got[added] = former.Name
 		}
 		if !maps.Equal(got, c.want) {

@@ -3,14 +3,10 @@ package racegate
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
@@ -19,229 +15,252 @@ import (
 // This file finds the new races that hide behind old ones. The search takes most failures of an assertion for repeats of the first
 // race there. An analysis of each would cost dozens of runs, whereas one run shows that the base has a failure too.
 
-// maxAnalyses is how many failures of one assertion in one test one step of the comparison analyses.
-const maxAnalyses = 3
-
 // A repeatJudge examines the failures that a search has not analysed.
 type repeatJudge struct {
 	suite *suiteJudge
-	// passesOnBase holds the results of basePassesWithoutFaults for each list of tests.
-	passesOnBase map[string]bool
+	// judged holds the races that need no further question, and the failures that the base shares or that an analysis has excused.
+	judged []judgedFailure
 }
 
-func newRepeatJudge(j *suiteJudge) repeatJudge {
-	return repeatJudge{suite: j, passesOnBase: map[string]bool{}}
+// A judgedFailure explains the other failures of its assertion that have all of its faults.
+type judgedFailure struct {
+	seenRace
+	// coversAllTests is set for an accepted race, and for one that needs an injected error. Any other old race may have made
+	// another test flaky, so it explains only the failures of its own test.
+	coversAllTests bool
 }
 
-// judgeRepeats gives the base the failures that the search has taken for repeats, until one of them fails the change. The result
-// of splitOffFlakes goes first, and the change has no verdict until the base has had all of it.
-func (j repeatJudge) judgeRepeats(ctx context.Context) error {
-	repeats := repeatsIn(j.suite.report)
-	if len(repeats) == 0 || j.failsChange() || !j.suite.baseSuite(ctx).canAnswer() {
+// judgeRepeats gives the base the failures that the search has taken for repeats, until the change fails. The change has no verdict
+// until the base has had all of them.
+func (j *repeatJudge) judgeRepeats(ctx context.Context) error {
+	head := j.suite.head.Module
+	repeats := repeatsIn(j.suite.report, head)
+	if len(repeats) == 0 || j.suite.failedBy != "" {
 		return nil
 	}
-	flakes, others := splitOffFlakes(repeats, j.suite.edits)
-	left, err := j.compare(ctx, flakes, 2*j.suite.briefTime())
-	if err != nil {
-		return err
+	base := j.suite.change.base
+	repeats = changedFirst(repeats, newLineMap(suite.Module{Dir: base.Path(head.Dir)}, head))
+	var err error
+	for _, race := range j.suite.report.Races {
+		if err == nil && !race.IsUnfinished && races.IsOfFailingTest(race) {
+			err = j.addRace(ctx, race)
+		}
 	}
-	if len(left) > 0 {
-		const text = "the new or edited test %q fails for a known race without an injected error, and the time has ended before the base got that schedule: give --for more time"
-		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, fmt.Sprintf(text, left[0].Test.Name))
-		return nil
+	for i, f := range repeats {
+		if j.suite.failedBy != "" {
+			return nil
+		}
+		j.suite.log.beginStep("comparing failure %d of %d at the assertions of known races with %s", i+1, len(repeats), base.Revision)
+		if err == nil {
+			err = j.judgeRepeat(ctx, f)
+		}
+		if err != nil && ctx.Err() != nil {
+			j.denyVerdict(describeEnd(ctx, fmt.Sprintf("failure %d of %d at the assertions of known races, which may hide a new race,", i+1, len(repeats))))
+			return nil
+		}
+		if err != nil {
+			return err
+		}
 	}
-	left, err = j.compare(ctx, others, j.suite.briefTime())
-	if len(left) > 0 {
-		j.suite.note("the time has ended before the base got " + render.Plural(len(left), "further failure") + " at the assertions of known races")
+	return nil
+}
+
+func (j *repeatJudge) denyVerdict(reason string) {
+	j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, reason)
+}
+
+func (j *repeatJudge) addRace(ctx context.Context, race *races.Race) error {
+	seen, err := j.suite.withSites(ctx, j.suite.head, race)
+	if err == nil {
+		j.judged = append(j.judged, judgedFailure{seen, race.Schedule.HasErrors() || j.suite.isAccepted(race)})
 	}
 	return err
 }
 
-// compare judges some repeats in their order, and returns those that it has not begun within a limit.
-func (j repeatJudge) compare(ctx context.Context, repeats []races.RoundFailure, limit time.Duration) (left []races.RoundFailure, _ error) {
-	limited, release := stop.After(ctx, limit)
-	defer release()
-	analyses := map[string]int{}
-	for i, f := range repeats {
-		if j.failsChange() || analyses[siteInTest(f)] == maxAnalyses {
-			continue
+// judgeRepeat analyses the part of a failure that the base lacks, if there is any, and asks the base about its race. An analysis
+// keeps the faults of only one race, so the other faults are tried again unless that race fails the change.
+func (j *repeatJudge) judgeRepeat(ctx context.Context, f repeat) error {
+	failing, err := j.newPartOf(ctx, f)
+	for failing != nil && err == nil {
+		var explained []faultSite
+		if explained, err = j.analyse(ctx, *failing); err != nil || j.suite.failedBy != "" {
+			break
 		}
-		if limited.Err() != nil {
-			return repeats[i:], ctx.Err()
-		}
-		schedule, err := j.scheduleThatBasePasses(ctx, f)
-		if err == nil && schedule != nil {
-			analyses[siteInTest(f)]++
-			err = j.judgeRepeat(ctx, raceOf(f, *schedule))
-		}
-		if err != nil {
-			return nil, err
+		if failing, err = j.withoutSites(ctx, *failing, explained); err == nil {
+			failing, err = j.withoutOldParts(ctx, failing)
 		}
 	}
-	return nil, ctx.Err()
+	return err
 }
 
-// raceOf returns a failure with some form of its schedule, as a race that has had no analysis.
-func raceOf(f races.RoundFailure, s races.Schedule) *races.Race {
-	return &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: s}
-}
-
-// failsChange reports whether a race has failed the change already.
-func (j repeatJudge) failsChange() bool {
-	return slices.ContainsFunc(j.suite.report.Races, func(race *races.Race) bool { return j.suite.origins[race.ID].Kind == findings.Introduced })
-}
-
-// scheduleThatBasePasses returns a form of a failure's schedule that fails only the working tree, or nil. A round may have had
-// the faults of an old race beside those of a new one, so the schedule also runs without the former.
-func (j repeatJudge) scheduleThatBasePasses(ctx context.Context, f races.RoundFailure) (*races.Schedule, error) {
-	schedule, isShared, err := j.shortestSchedule(ctx, f)
-	if err != nil || !isShared {
-		return &schedule, err
-	}
-	rest := withoutFaultsOf(j.suite.report.Races, schedule)
-	if left := len(rest.Faults()); left == 0 || left == len(schedule.Faults()) {
-		return nil, nil
-	}
-	if onHead, err := j.failsHead(ctx, f, rest); err != nil || !onHead {
+// analyse enters the race of a failure into the report, and returns the sites of that race. It returns none if there is no race.
+func (j *repeatJudge) analyse(ctx context.Context, failing seenRace) ([]faultSite, error) {
+	found, err := search.Finish(ctx, j.suite.head, failing.Race, j.suite.searchOptions())
+	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
-	}
-	if isShared, err = j.failsBase(ctx, f, rest); err != nil || isShared {
-		return nil, err
-	}
-	return &rest, nil
-}
-
-// shortestSchedule returns a failure's schedule, without the other tests unless the failure needs them, and reports whether the
-// base shares that failure. The usual repeat costs one run, and the first one of a test two.
-func (j repeatJudge) shortestSchedule(ctx context.Context, f races.RoundFailure) (_ races.Schedule, isShared bool, err error) {
-	alone := f.Alone()
-	if isShared, err = j.failsBase(ctx, f, alone); err != nil || isShared {
-		return alone, isShared, err
-	}
-	if onHead, err := j.failsHead(ctx, f, alone); err != nil || onHead {
-		return alone, false, err
-	}
-	isShared, err = j.failsBase(ctx, f, f.Schedule)
-	return f.Schedule, isShared, err
-}
-
-// withoutFaultsOf removes the faults at the operations at which some races have theirs.
-func withoutFaultsOf(known []*races.Race, s races.Schedule) races.Schedule {
-	var operations []string
-	for _, race := range known {
-		operations = append(operations, operationsOf(race.Schedule.Faults())...)
-	}
-	return s.WithOnly(slices.DeleteFunc(s.PlacedFaults(), func(f races.PlacedFault) bool { return slices.Contains(operations, operationOf(f.Fault)) }))
-}
-
-// failsHead reports whether a schedule gives the working tree a failure again.
-func (j repeatJudge) failsHead(ctx context.Context, f races.RoundFailure, s races.Schedule) (bool, error) {
-	r, err := j.suite.runRace(ctx, j.suite.head, raceOf(f, s))
-	if err != nil {
-		return false, err
-	}
-	return runquery.FailsIn(r, f.Test.Name) && r.Test(f.Test.Name).Failure.Place == f.Failure.Place, nil
-}
-
-// failsBase reports whether a schedule gives the base a failure too.
-func (j repeatJudge) failsBase(ctx context.Context, f races.RoundFailure, s races.Schedule) (bool, error) {
-	if j.suite.base.suite == nil {
-		return false, nil
-	}
-	race := raceOf(f, s)
-	renamed, r, err := j.suite.runOnBase(ctx, race)
-	if err != nil || !runquery.FailsIn(r, renamed.Test.Name) {
-		return false, err
-	}
-	test := r.Test(renamed.Test.Name)
-	pair := racePair{race: race, head: j.suite.head, base: j.suite.base.suite}
-	stallsOtherCode := races.StallOtherCode(f.Stalled, runquery.StalledActivities(pair.base.Module, test.Stalls))
-	if !pair.failsAtSameAssertion(test.Failure) || stallsOtherCode {
-		return false, nil
-	}
-	return j.basePassesWithoutFaults(ctx, renamed)
-}
-
-// basePassesWithoutFaults tells a race from a test that is broken on the base, or that needs a test which the schedule lacks.
-func (j repeatJudge) basePassesWithoutFaults(ctx context.Context, race *races.Race) (bool, error) {
-	if race.Failure.DataRace != nil { // the base may have a data race without any fault
-		return true, nil
-	}
-	calm := *race
-	calm.Schedule = races.Schedule{Seed: j.suite.base.suite.Seed, Entries: race.Schedule.Entries}.WithoutFaults()
-	key := fmt.Sprint(calm.Schedule.Entries)
-	if _, isKnown := j.passesOnBase[key]; !isKnown {
-		r, err := j.suite.runRace(ctx, j.suite.base.suite, &calm)
-		if err != nil {
-			return false, err
-		}
-		j.passesOnBase[key] = !runquery.FailsIn(r, calm.Test.Name)
-	}
-	return j.passesOnBase[key], nil
-}
-
-// judgeRepeat analyses a failure that the base lacks under the same schedule, and asks the base about its race.
-func (j repeatJudge) judgeRepeat(ctx context.Context, seen *races.Race) error {
-	limited, release := stop.After(ctx, 2*j.suite.briefTime())
-	defer release()
-	found, err := search.Finish(limited, j.suite.head, seen, search.Options{Run: j.suite.options.Runner, Jobs: j.suite.options.Jobs})
-	if limited.Err() != nil {
-		const text = "%q fails at %s under a schedule that the base passes, and the time has ended before the analysis: give --for more time"
-		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, fmt.Sprintf(text, seen.Test.Name, races.SiteOf(seen.Test, &seen.Failure)))
-		return ctx.Err()
-	}
-	if err != nil {
-		return err
 	}
 	if len(found.Races) == 0 {
-		j.suite.report.NoVerdict = cmp.Or(j.suite.report.NoVerdict, found.NoVerdict)
+		j.denyVerdict(found.NoVerdict)
 		j.suite.report.Unrepeatable = append(j.suite.report.Unrepeatable, found.Unrepeatable...)
-		return nil
+		if len(found.Excused) > 0 {
+			j.judged = append(j.judged, judgedFailure{seenRace: failing})
+		}
+		return nil, nil
 	}
 	race := found.Races[0]
-	if j.suite.isAccepted(race) || j.hasAnswerFor(race) {
+	seen, err := j.suite.withSites(ctx, j.suite.head, race)
+	if err != nil {
+		return nil, err
+	}
+	if j.suite.isAccepted(race) || j.hasAnswerFor(seen) {
 		j.suite.merge(race)
-		return nil
+		return seen.sites, j.addRace(ctx, race)
 	}
 	origin, err := j.suite.originOf(ctx, race)
-	if err := errors.Join(err, ctx.Err()); err != nil {
-		return err
+	if err := cmp.Or(err, ctx.Err()); err != nil {
+		return nil, err
 	}
 	j.suite.takeRepeat(race, origin)
-	return nil
+	return seen.sites, j.addRace(ctx, race)
 }
 
 // hasAnswerFor reports whether an earlier answer of the base covers a race. The ID does not suffice unless the race needs an error:
 // an old mistake may make another test flaky, and a test that does not wait may race with another goroutine.
-func (j repeatJudge) hasAnswerFor(race *races.Race) bool {
-	return slices.ContainsFunc(j.suite.asked, func(known *races.Race) bool {
-		isSameFlake := !known.Schedule.HasErrors() && known.Test.Name == race.Test.Name && !races.StallOtherCode(known.Stalled, race.Stalled)
+func (j *repeatJudge) hasAnswerFor(race seenRace) bool {
+	return slices.ContainsFunc(j.judged, func(known judgedFailure) bool {
+		stalled := race.goroutines()
+		sharesGoroutine := slices.ContainsFunc(stalled, func(site faultSite) bool { return hasSite(known.sites, site) })
+		mayBeSameWork := len(stalled) == 0 || len(known.goroutines()) == 0 || sharesGoroutine
+		isSameFlake := !known.Schedule.HasErrors() && known.Test.Name == race.Test.Name && mayBeSameWork
 		idSuffices := isSameFlake || race.Schedule.HasErrors()
 		return known.ID == race.ID && idSuffices
 	})
 }
 
-// findAmongRepeats reports whether a race hides behind another one in the search of an earlier suite. It analyses the failures
-// that have had the race's faults.
-func (j repeatJudge) findAmongRepeats(ctx context.Context, pair racePair, report *races.SuiteReport) (bool, error) {
-	repeats := slices.DeleteFunc(repeatsIn(report), func(f races.RoundFailure) bool {
-		return !pair.countsIn(f.Test.Name) || !pair.failsAlike(f.Failure) || !hasTriggerOf(pair.race, f)
-	})
-	for _, f := range repeats[:min(len(repeats), maxAnalyses)] {
-		isSame, err := j.suite.analysesAsSame(ctx, pair, raceOf(f, f.Schedule), false)
-		if err != nil || isSame {
-			return isSame, err
+// newPartOf returns a form of a failure that only the working tree has, or nil. A round may have had the faults of an old race beside
+// those of a new one, so the faults that explain a failure are removed, and the rest is tried again.
+func (j *repeatJudge) newPartOf(ctx context.Context, f repeat) (*seenRace, error) {
+	// The usual repeat has faults only in its own test, and needs no other. It then costs no run on the working tree.
+	if hasAllSites := len(f.alone.sites) == len(f.alone.Schedule.Faults()); hasAllSites {
+		rest, err := j.withoutOldParts(ctx, &f.alone)
+		if isUnexplained := rest == &f.alone; err != nil || !isUnexplained {
+			return rest, err
 		}
 	}
-	return false, nil
+	failing, err := j.onHead(ctx, f.alone.Race)
+	if err == nil && failing == nil {
+		failing, err = j.onHead(ctx, raceOf(f.RoundFailure, f.Schedule))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return j.withoutOldParts(ctx, failing)
 }
 
-// hasTriggerOf reports whether a failure has had faults in all activities that a race stalls, or else at all its operations.
-func hasTriggerOf(race *races.Race, f races.RoundFailure) bool {
-	needed, present := race.Stalled, f.Stalled
-	if len(needed) == 0 {
-		needed = operationsOf(race.Schedule.Faults())
-		present = operationsOf(f.Schedule.Faults())
+// withoutOldParts removes the faults that explain a failure for as long as it remains. It returns nil if no failure is left.
+func (j *repeatJudge) withoutOldParts(ctx context.Context, failing *seenRace) (*seenRace, error) {
+	for failing != nil {
+		oldSites, isOld, err := j.oldPartOf(ctx, *failing)
+		if err != nil || !isOld {
+			return failing, err
+		}
+		if failing, err = j.withoutSites(ctx, *failing, oldSites); err != nil {
+			return nil, err
+		}
 	}
-	return runquery.HoldsForAll(needed, func(name string) bool { return slices.Contains(present, name) })
+	return nil, nil
+}
+
+// oldPartOf reports whether a judged failure or the base explains a failure, and returns the faults that this explanation covers.
+func (j *repeatJudge) oldPartOf(ctx context.Context, failing seenRace) (_ []faultSite, isOld bool, _ error) {
+	for _, known := range j.judged {
+		if known.explains(failing) {
+			return known.sites, true, nil
+		}
+	}
+	shared, isOld, err := j.sharedWithBase(ctx, failing)
+	if err != nil || !isOld {
+		return nil, false, err
+	}
+	if doubt := j.suite.baseDoubt; doubt != "" {
+		j.denyVerdict(fmt.Sprintf("%q fails beside a known race; %s has that failure too, but %s", failing.Test.Name, j.suite.change.base.Revision, doubt))
+	}
+	ofRaces := sitesThat(shared, func(site faultSite) bool {
+		return slices.ContainsFunc(j.judged, func(known judgedFailure) bool { return known.ID != "" && hasSite(known.sites, site) })
+	})
+	if len(ofRaces) == 0 {
+		return shared, true, nil
+	}
+	j.judged = append(j.judged, judgedFailure{seenRace: seenRace{failing.Race, ofRaces}})
+	return ofRaces, true, nil
+}
+
+func (known judgedFailure) explains(failing seenRace) bool {
+	coversTest := known.coversAllTests || known.Test.Name == failing.Test.Name
+	if !coversTest || races.SiteOf(known.Test, &known.Failure) != races.SiteOf(failing.Test, &failing.Failure) {
+		return false
+	}
+	if len(known.sites) == 0 { // it needs only another seed or order
+		return len(failing.sites) == 0
+	}
+	return runquery.HoldsForAll(known.sites, func(site faultSite) bool { return hasSite(failing.sites, site) })
+}
+
+// withoutSites returns a failure without its faults at some places, or nil if that leaves no fault or no failure.
+func (j *repeatJudge) withoutSites(ctx context.Context, failing seenRace, removed []faultSite) (*seenRace, error) {
+	s := failing.Schedule
+	left := slices.DeleteFunc(s.PlacedFaults(), func(f races.PlacedFault) bool {
+		return slices.ContainsFunc(failing.sites, func(site faultSite) bool {
+			return site.test == s.Entries[f.Entry].Name && site.point == f.Point && hasSite(removed, site)
+		})
+	})
+	if len(left) == 0 || len(left) == len(s.Faults()) {
+		return nil, nil
+	}
+	return j.onHead(ctx, &races.Race{Test: failing.Test, Failure: failing.Failure, Schedule: s.WithOnly(left)})
+}
+
+// onHead runs a form of a failure on the working tree. It returns nil unless the same assertion fails again.
+func (j *repeatJudge) onHead(ctx context.Context, failure *races.Race) (*seenRace, error) {
+	r, err := j.suite.runRace(ctx, j.suite.head, failure)
+	if err != nil {
+		return nil, err
+	}
+	name := failure.Test.Name
+	if runquery.FailsIn(r, name) && r.Test(name).Failure.Place == failure.Failure.Place {
+		return &seenRace{failure, sitesIn(j.suite.head.Module, r.Tests...)}, nil
+	}
+	if !r.HasVerdict() && ctx.Err() == nil {
+		j.denyVerdict(fmt.Sprintf("%q fails beside a known race, and the run that might have shown a new one got stuck: look for a loop that never waits", name))
+	}
+	return nil, ctx.Err() // the end of the time may have cut the run short
+}
+
+// sharedWithBase reports whether the schedule of a failure fails the base too, and returns the faults that act at the same lines there.
+func (j *repeatJudge) sharedWithBase(ctx context.Context, failing seenRace) (_ []faultSite, isShared bool, _ error) {
+	if ctx.Err() != nil { // a build would not heed the deadline
+		return nil, false, ctx.Err()
+	}
+	base := j.suite.baseOf(ctx, failing.Test)
+	if base.suite == nil {
+		return nil, false, nil
+	}
+	renamed, r, err := j.suite.runOn(ctx, base, failing.Race)
+	pair := racePair{race: failing, earlier: base}
+	if err != nil || !runquery.FailsIn(r, renamed.Test.Name) || !pair.failsAlike(r.Test(renamed.Test.Name).Failure) {
+		return nil, false, err
+	}
+	old, err := j.suite.relate(ctx, pair, seenRace{renamed, sitesIn(base.suite.Module, r.Tests...)})
+	if err != nil {
+		return nil, false, err
+	}
+	if failing.Failure.DataRace != nil { // the base may have a data race without any fault
+		return old.shared, true, nil
+	}
+	if len(failing.sites) > 0 && len(old.shared) == 0 {
+		return nil, false, nil
+	}
+	// The test may be broken on the base, or may need a test that the schedule lacks.
+	plain, err := j.suite.runWithoutFaults(ctx, base.suite, renamed.Schedule)
+	return old.shared, err == nil && !runquery.FailsIn(plain, renamed.Test.Name), err
 }

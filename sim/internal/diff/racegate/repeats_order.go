@@ -3,65 +3,64 @@ package racegate
 import (
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // This file chooses the repeats that the base gets, and those that go first.
 
-// repeatsIn returns the failures at the assertions that a race explains. Of those with the same faults, it keeps the first.
-func repeatsIn(report *races.SuiteReport) (repeats []races.RoundFailure) {
+// A repeat is a failure of a round at an assertion that some race explains.
+type repeat struct {
+	races.RoundFailure
+	// alone is the failure without the tests that its own test does not need. Its sites are those of its own test.
+	alone seenRace
+}
+
+// repeatsIn returns the repeats in the search of a module's suite. Of those with faults at the same places, it keeps the first.
+func repeatsIn(report *races.SuiteReport, module suite.Module) (repeats []repeat) {
 	isUnexplained := map[string]bool{}
 	for _, f := range slices.Concat(report.Unsettled, report.Unrepeatable, report.Excused) {
 		isUnexplained[races.SiteOf(f.Test, &f.Failure)] = true
 	}
 	isTaken := map[string]bool{}
 	for _, f := range report.Failures {
-		site := races.SiteOf(f.Test, f.Failure)
-		key := fmt.Sprint(f.Test.Name, site, f.Stalled, operationsOf(f.Schedule.Last().Faults), f.Alone().HasErrors())
-		if !isUnexplained[site] && !isTaken[key] {
+		assertion := races.SiteOf(f.Test, f.Failure)
+		if isUnexplained[assertion] {
+			continue
+		}
+		alone := seenRace{raceOf(f, f.Alone()), sitesIn(module, f.Faulted)}
+		var faults []string
+		for _, site := range alone.sites {
+			faults = append(faults, fmt.Sprint(site.key(), site.isError))
+		}
+		slices.Sort(faults)
+		inOtherTests := alone.Schedule.WithoutTests(func(name string) bool { return name == f.Test.Name }).Faults()
+		key := fmt.Sprint(f.Test.Name, assertion, slices.Compact(faults), operationsOf(inOtherTests), alone.Schedule.HasErrors())
+		if !isTaken[key] {
 			isTaken[key] = true
-			repeats = append(repeats, f)
+			repeats = append(repeats, repeat{f, alone})
 		}
 	}
 	return repeats
 }
 
-func siteInTest(f races.RoundFailure) string {
-	return f.Test.Name + " " + races.SiteOf(f.Test, f.Failure)
+// raceOf returns a failure with some form of its schedule, as a race that has had no analysis.
+func raceOf(f races.RoundFailure, s races.Schedule) *races.Race {
+	return &races.Race{Test: f.Test, Failure: *f.Failure, Schedule: s}
 }
 
-// splitOffFlakes takes one failure without an injected error for each assertion of each new or edited test.
-func splitOffFlakes(repeats []races.RoundFailure, edits specs.TestEdits) (flakes, others []races.RoundFailure) {
-	isTaken := map[string]bool{}
+// changedFirst begins with the repeats whose assertion or faults are at changed lines. The first new race ends the comparison, and
+// those are the likeliest to have one.
+func changedFirst(repeats []repeat, lines *lineMap) []repeat {
+	var changed, others []repeat
 	for _, f := range repeats {
-		if f.Alone().HasErrors() || isTaken[siteInTest(f)] || !isChangedTest(f.Test.Name, edits) {
+		isChanged := func(site faultSite) bool { return slices.ContainsFunc(site.lines, lines.isNew) }
+		if lines.isNew(f.Failure.Place) || slices.ContainsFunc(f.alone.sites, isChanged) {
+			changed = append(changed, f)
+		} else {
 			others = append(others, f)
-			continue
-		}
-		isTaken[siteInTest(f)] = true
-		flakes = append(flakes, f)
-	}
-	return flakes, others
-}
-
-// isChangedTest reports whether the change may have added or edited a spec, a Go test or a subtest, which is given by its full name.
-// A test that is only renamed or moved is not changed.
-func isChangedTest(name string, edits specs.TestEdits) bool {
-	top, _, _ := strings.Cut(name, "/")
-	isDeclared := false
-	for _, d := range edits.Tests {
-		isItsSpec := d.IsSpec && strings.HasSuffix(name, d.Title)
-		if !isItsSpec && d.Title != top {
-			continue
-		}
-		isDeclared = true
-		mayDiffer := d.IsEdited || edits.ChangesHeaders
-		if mayDiffer && !d.IsRenamed {
-			return true
 		}
 	}
-	return !isDeclared && edits.ChangesCode
+	return slices.Concat(changed, others)
 }

@@ -3,6 +3,7 @@ package races
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
@@ -15,8 +16,8 @@ type RoundFailure struct {
 	Schedule Schedule
 	// Needs names the Go tests around the test, and the specs of its Ordered container.
 	Needs []string
-	// Stalled is like Race.Stalled.
-	Stalled []string
+	// Faulted holds the test's faults, with the stalls and the operations that say at which lines those have acted.
+	Faulted *suite.TestRun
 }
 
 // Alone returns the schedule without the tests that the failing one does not need in order to run.

@@ -126,7 +126,7 @@ func (s *suiteSearch) file(t *loop.T, found *suspect) {
 
 func keepFailure(s *suiteSearch, found *suspect) {
 	if s.options.KeepsFailures {
-		s.Failures = append(s.Failures, found.asRoundFailure(s.Suite.Module))
+		s.Failures = append(s.Failures, found.asRoundFailure())
 	}
 }
 

@@ -28,6 +28,8 @@ type suspect struct {
 	isKnown bool
 	// culprits holds the cause.EvidentCulprits.
 	culprits []string
+	// faulted holds those operations of the test that have had a fault.
+	faulted []*suite.Operation
 }
 
 func newSuspect(of planning.SearchRound, r *suite.SuiteResult, test *suite.TestRun, followsFailure bool) *suspect {
@@ -62,7 +64,9 @@ func newSuspect(of planning.SearchRound, r *suite.SuiteResult, test *suite.TestR
 		s.symptom += fmt.Sprint(cause.BlameForDeadlock(d).Lines)
 	}
 	s.culprits = cause.EvidentCulprits(test)
-	s.places, test.Operations = runquery.FaultPlaces(test), nil // the analysis makes runs of its own
+	s.places = runquery.FaultPlaces(test)
+	s.faulted = runquery.Filter(test.Operations, runquery.HasFault)
+	test.Operations = nil // the analysis makes runs of its own
 	return s
 }
 
@@ -77,10 +81,11 @@ func (s *suspect) excuseAsSequel() races.Failed {
 	return excused
 }
 
-func (s *suspect) asRoundFailure(m suite.Module) races.RoundFailure {
+func (s *suspect) asRoundFailure() races.RoundFailure {
 	return races.RoundFailure{
 		Test: s.Test.Test, Failure: s.Test.Failure, Schedule: s.Schedule,
-		Needs: slices.Concat(s.Test.Parents, s.Group), Stalled: runquery.StalledActivities(m, s.Test.Stalls),
+		Needs:   slices.Concat(s.Test.Parents, s.Group),
+		Faulted: &suite.TestRun{Test: s.Test.Test, Faults: s.Test.Faults, Stalls: s.Test.Stalls, Operations: s.faulted},
 	}
 }
 
