@@ -45,8 +45,14 @@ func tellMask(o *Object, isNew bool) {
 	if isNew && o.Ref().Kind != "Event" {
 		mask.ObjectName(o.Ref().Name)
 	}
-	if o.Resource().GroupKind.Group == "" && o.Resource().GroupKind.Kind == "Secret" {
-		mask.LearnSecret(o.Content())
+	learnSecret(o.Resource(), o.Content())
+}
+
+// learnSecret has the values of content masked if it is a Secret. The server calls it before it validates a write too,
+// because a rejected Secret holds real values.
+func learnSecret(res *catalog.KindVersion, content map[string]any) {
+	if res.GroupKind.Group == "" && res.GroupKind.Kind == "Secret" {
+		mask.LearnSecret(content)
 	}
 }
 

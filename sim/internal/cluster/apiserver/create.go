@@ -54,6 +54,7 @@ func (s *Server) resolveContent(content map[string]any) (*catalog.KindVersion, m
 const nameAttempts = 8
 
 func (s *Server) create(res *catalog.KindVersion, content map[string]any, w params.WriteOptions) (*Object, error) {
+	learnSecret(res, content)
 	object, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err

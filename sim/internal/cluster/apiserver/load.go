@@ -31,6 +31,7 @@ func (s *Server) load(content map[string]any, w params.WriteOptions) (*Object, e
 	if err != nil {
 		return nil, err
 	}
+	learnSecret(res, content)
 	object, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err
@@ -100,6 +101,7 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 	if err != nil {
 		return nil, err
 	}
+	learnSecret(res, content)
 	object, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err

@@ -205,6 +205,7 @@ func (s *Server) decodeFor(to *route, q *params.RequestOptions, r *engine.Reques
 	if err != nil {
 		return nil, err
 	}
+	learnSecret(to.Res, content)
 	if to.Res.IsCustom && (jsonmap.Text(content, "kind") == "" || jsonmap.Text(content, "apiVersion") == "") {
 		return nil, apireply.BadRequest("the object provided is unrecognized (must be of type %s): Object 'Kind' or 'apiVersion' is missing", to.Res.Kind)
 	}

@@ -57,6 +57,7 @@ func (s *Server) update(old *Object, content map[string]any, w params.WriteOptio
 	if res.Namespaced && jsonmap.Text(jsonmap.Child(content, "metadata"), "namespace") == "" {
 		content = jsonmap.With(content, "metadata", jsonmap.With(jsonmap.Child(content, "metadata"), "namespace", old.Ref().Namespace))
 	}
+	learnSecret(res, content)
 	next, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
@@ -28,7 +29,7 @@ func Wrap(l Layout, text string, margin int, hanging string) []string {
 
 // WithoutMiddle makes a text printable on one line, and cuts its middle out if it is wider than width.
 func WithoutMiddle(text string, width int) string {
-	text = report.OneLine(text)
+	text = report.OneLine(mask.Text(text)) // a part of a secret could not be found later
 	if textfit.Width(text) <= width {
 		return text
 	}
@@ -41,7 +42,7 @@ func WithoutMiddle(text string, width int) string {
 
 // LastWords makes a text printable on one line, and cuts its start off if it is wider than width. It cuts at a space if one is near.
 func LastWords(text string, width int) string {
-	text = report.OneLine(text)
+	text = report.OneLine(mask.Text(text)) // a part of a secret could not be found later
 	if textfit.Width(text) <= width {
 		return text
 	}

@@ -9,8 +9,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
 	clusterstate "github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // Ends requires that the given objects exist at the end of the run and have the given fields. Its
@@ -55,9 +57,19 @@ func (e *Ends) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 		lines = append(lines, d.lines()...)
 	}
 	if len(lines) > 0 {
+		e.learnSecrets()
 		return c.fails(t.End, lines...)
 	}
 	return c.holds(t.End, fmt.Sprintf("%d objects match", len(e.Objects)))
+}
+
+// learnSecrets has the expected values of Secrets masked. The API server may never have seen them.
+func (e *Ends) learnSecrets() {
+	for _, o := range e.Objects {
+		if o.Kind == secretdata.Kind {
+			mask.LearnSecret(o.Content)
+		}
+	}
 }
 
 // A Mismatch is an expected object that does not exist, or a field that has another value.
@@ -71,7 +83,16 @@ type Mismatch struct {
 	absentCondition bool
 }
 
+// withoutSecretData hides the values if they are the data of a Secret.
+func (d Mismatch) withoutSecretData() Mismatch {
+	shown := clusterstate.Difference{Object: d.Object, Field: d.Field, Expected: d.Expected, Found: d.Found}.WithoutSecretData()
+	d.Expected = shown.Expected
+	d.Found = shown.Found
+	return d
+}
+
 func (d Mismatch) String() string {
+	d = d.withoutSecretData()
 	switch {
 	case d.Field == "":
 		return d.Object.String() + " does not exist"
@@ -83,6 +104,7 @@ func (d Mismatch) String() string {
 
 // lines is like String, but reduces long values to the parts that differ.
 func (d Mismatch) lines() (all []string) {
+	d = d.withoutSecretData()
 	if !jsonobj.PartsHelp(d.Expected, d.Found) {
 		return []string{d.String()}
 	}

@@ -15,7 +15,11 @@ var ellipsis = regexp.MustCompile(`…|\.\.\.`)
 
 func (x *index) addPieces(s *secret) {
 	isStructured := strings.ContainsAny(s.Value, " \n\"") // its pieces are words of other texts too
-	if isStructured || len(s.Value) > maxLayered || len(x.pieces) > maxPieces {
+	limit := maxPieces
+	if s.IsOfLine {
+		limit /= 2 // the lines of a large file must leave room for other secrets
+	}
+	if isStructured || len(s.Value) > maxLayered || len(x.pieces) > limit {
 		return
 	}
 	mayBeOrdinary := mayBeOwn(s.Value)

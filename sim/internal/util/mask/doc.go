@@ -3,14 +3,16 @@
 // # Learning
 //
 // A process knows one set of secrets, and shares it with the other processes of its command. A value is a secret because of
-// where it comes from. The API server reports each Secret that it stores, a run of a suite the variables that it has used,
+// where it comes from. The API server reports each Secret that it is sent, a run of a suite the variables that it has used,
 // and a source tree the variables that an operator takes from the shell. Names count only where no run can tell: in the
 // command line, in the variables that nothing has read yet, and in the operator's pod.
 //
 // # Masking
 //
 // Standard output and standard error pass a Stream, and package wholefile passes each file through File, so a new writer
-// needs no code. Only a writer that compresses its data or computes a checksum must call Text or File before that.
+// needs no code. Only a writer that compresses its data or computes a checksum must call Text or File before that, and so must
+// a function that wraps or cuts a text at its spaces. The lines of a value may be indented or joined, because what each line
+// says is a secret too.
 //
 // A secret is also found in base64, in the escapes of JSON, YAML, HTML, Markdown, URLs and the shell, and where an ellipsis
 // cuts it. Its stand-in needs no escape in any of those formats:

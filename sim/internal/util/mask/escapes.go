@@ -31,10 +31,15 @@ var escapes = map[rune]func(string) string{
 	'F': func(s string) string { return hex.EncodeToString([]byte(s)) },
 	'N': func(s string) string { return unquoted(fmt.Sprint([]byte(s))) },
 	'O': func(s string) string { return strings.ReplaceAll(unquoted(fmt.Sprint([]byte(s))), " ", ", ") },
+	'V': func(s string) string { return unquoted(strings.TrimPrefix(fmt.Sprintf("%#v", []byte(s)), "[]byte")) },
 }
 
 // layers lists the escapes that may follow each other: a program's, that of a message or a report, and that of a file.
-var layers = []string{"JKQUPWBFNOSYH", "JKQYSHTXMGU", "JKTX"}
+var layers = []string{"JKQUPWBFNOVSYH", "JKQYSHTXMGU", "JKTX"}
+
+// layersOfLine is layers for what a line of a longer value says. A Secret may have thousands of lines, and the encodings of
+// bytes keep the lines together, so that the whole value matches.
+var layersOfLine = []string{"JKQP", layers[1], layers[2]}
 
 // maxLayered is the length of a value above which only one escape is tried. The lines of such a value are secrets too.
 const maxLayered = 512
@@ -42,11 +47,16 @@ const maxLayered = 512
 // A spelling is a value after some escapes.
 type spelling struct{ text, letters string }
 
-// spellingsOf returns the different spellings of a value, each with its shortest list of escapes.
-func spellingsOf(value string) []spelling {
+// spellingsOf returns the different spellings of a secret, each with its shortest list of escapes.
+func spellingsOf(s *secret) []spelling {
+	value := s.Value
+	tried := layers
+	if s.IsOfLine {
+		tried = layersOfLine
+	}
 	all := []spelling{{text: value}}
 	isKnown := map[string]bool{value: true}
-	for _, layer := range layers {
+	for _, layer := range tried {
 		for _, earlier := range all {
 			for _, letter := range layer {
 				if text := escapes[letter](earlier.text); !isKnown[text] {

@@ -84,7 +84,7 @@ func (r *registry) mayKeep(path string, s *secret) bool {
 	}
 	const gap = "\x00" // for a secret within the value, which gets its own stand-in
 	rest := r.replace(s.Value, func(inner *secret, _ string) string {
-		if inner == s {
+		if inner == s || inner.IsOfLine { // one variable for the whole value is easier to set than one for each line
 			return ""
 		}
 		return gap

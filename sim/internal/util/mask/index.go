@@ -33,7 +33,7 @@ func (x *index) complete() {
 		x.pieces = map[string]*secret{}
 	}
 	for _, s := range x.pending[x.done:] {
-		for _, one := range spellingsOf(s.Value) {
+		for _, one := range spellingsOf(s) {
 			x.patterns[one.text] = slices.Insert(x.patterns[one.text], 0, pattern{one, s})
 			x.finder.add(one.text)
 		}
@@ -153,7 +153,8 @@ func (r *registry) needsMask(p pattern, text string, i int) bool {
 
 func touchesWord(text string, from, to int) bool {
 	isEscape := from > 1 && text[from-2] == '\\'
-	if from > 0 && isAlphanumeric(text[from-1]) && !isEscape {
+	isPercentEscape := from > 2 && text[from-3] == '%' // such as the line break %0A of an annotation
+	if from > 0 && isAlphanumeric(text[from-1]) && !isEscape && !isPercentEscape {
 		return true
 	}
 	return to < len(text) && isAlphanumeric(text[to])

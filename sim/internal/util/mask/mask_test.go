@@ -207,6 +207,27 @@ func TestFilesAndBlocksOfTheRepositoryAreRestored(t *testing.T) {
 	}
 }
 
+func TestTheLinesOfABlockAreRestored(t *testing.T) {
+	block := func(key, value string) string {
+		return key + ": |\n  " + strings.ReplaceAll(value, "\n", "\n  ") + "\n"
+	}
+	const inBlock, encoded, ofShell = "[db]\nuser = dummy-of-a-block", "dummy-encoded-one\ndummy-encoded-two", "a: dummy-of-the-shell\nb: 1"
+	t.Chdir(testfiles.New(t, map[string]string{"go.mod": "", "login.yaml": block("db.ini", inBlock) + "list: " + spell(encoded, "B")}))
+	t.Setenv("API_TOKEN", ofShell)
+	begin(t)
+	learn("db.ini", inBlock)
+	learn("list", encoded)
+	text := []byte(block("first", inBlock) + block("second", encoded) + block("third", ofShell))
+	saved := File("found.yaml", text)
+	if bytes.Contains(saved, []byte("dummy")) {
+		t.Errorf("want no value in\n%s", saved)
+	}
+	begin(t)
+	if got, want := restoredYAML(t, "found.yaml", saved), restoredYAML(t, "found.yaml", text); !maps.Equal(got, want) {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
 func TestAFlagWithTheValueOfASecretIsNamed(t *testing.T) {
 	const arg = "-bucket=my-test-bucket"
 	begin(t)

@@ -64,15 +64,13 @@ func newRegistry() *registry {
 	return r
 }
 
-// learn adds a value and the credentials in it. Without isWhole, it adds only those credentials.
+// learn adds a value and its parts. Without isWhole, it adds only the credentials in the value.
 func (r *registry) learn(s secret, isWhole bool) {
 	if r.seen[s] {
 		return
 	}
 	r.seen[s] = isWhole
-	if r.nameWords[s.Value] && !s.IsCredential {
-		r.public[s.Value] = true
-	}
+	r.noteWordOfName(&s)
 	if r.isPublic(&s) {
 		if isWhole && !s.hidesNothing() { // another process may know the value and not the name
 			r.shared.put(sharedEntry{Public: s.Value})
@@ -80,9 +78,21 @@ func (r *registry) learn(s secret, isWhole bool) {
 		return
 	}
 	for _, one := range s.withParts(isWhole) {
-		if r.add(one) {
-			r.shared.put(sharedEntry{Secret: one})
+		if !r.add(one) {
+			continue
 		}
+		r.noteWordOfName(one)
+		if one.IsOfLine && r.isPublic(one) { // as for the whole value
+			r.shared.put(sharedEntry{Public: one.Value})
+		}
+		r.shared.put(sharedEntry{Secret: one})
+	}
+}
+
+// noteWordOfName makes a value public if the name of an object has it as a word, unless it is a credential.
+func (r *registry) noteWordOfName(s *secret) {
+	if r.nameWords[s.Value] && !s.IsCredential {
+		r.public[s.Value] = true
 	}
 }
 

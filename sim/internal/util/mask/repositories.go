@@ -215,6 +215,7 @@ func valuesIn(text, word string) map[string]string {
 			one = strings.TrimSpace(one)
 			values[digest(one)] = one
 		}
+		addValuesOfLines(values, value)
 	}
 	isBeside := false
 	for line := range strings.Lines(text) {
@@ -234,6 +235,13 @@ func valuesIn(text, word string) map[string]string {
 	return values
 }
 
+// addValuesOfLines adds, by digest, what the lines of a text say.
+func addValuesOfLines(values map[string]string, text string) {
+	for _, line := range valuesOfLines(text) {
+		values[digest(line.value)] = line.value
+	}
+}
+
 // blockStart matches the line before a text of several lines in YAML.
 var blockStart = regexp.MustCompile(`: [|>][-+]?\s*$`)
 
@@ -244,10 +252,13 @@ func wholeValuesIn(text string, mayHaveBlocks bool) map[string]string {
 		texts = append(texts, text)
 	}
 	isCRD := strings.Contains(text, "kind: CustomResourceDefinition") && !strings.Contains(text, "kind: Secret\n")
-	if mayHaveBlocks && !isCRD {
-		texts = append(texts, blocksIn(text)...)
-	}
 	values := map[string]string{}
+	if mayHaveBlocks && !isCRD {
+		for _, block := range blocksIn(text) {
+			texts = append(texts, block)
+			addValuesOfLines(values, block)
+		}
+	}
 	for _, one := range texts {
 		candidates := []string{one}
 		if decoded, err := base64.StdEncoding.DecodeString(strings.TrimSpace(one)); err == nil {

@@ -22,8 +22,10 @@ type secret struct {
 	Origin origin
 	// Name is the variable, the flag or the key that holds the value.
 	Name string
-	// Part counts from 1 the credentials within the value of Name, such as the password of a URL. It is 0 for that value itself.
+	// Part counts from 1 the secrets within the value of Name, such as the password of a URL. It is 0 for that value itself.
 	Part int
+	// IsOfLine reports that the part is a secret only because one of several lines has it.
+	IsOfLine bool
 	// IsCredential reports that the name says what the value is, as "password" does. Only an ordinary value needs that hint.
 	IsCredential bool
 }
@@ -44,7 +46,10 @@ func (s *secret) outranks(other *secret) bool {
 	if isOtherNamed := other.Origin != fromCluster; isNamed != isOtherNamed {
 		return isNamed
 	}
-	return s.IsCredential && !other.IsCredential
+	if s.IsCredential != other.IsCredential {
+		return s.IsCredential
+	}
+	return other.IsOfLine && !s.IsOfLine
 }
 
 // isKeyLine reports whether a line of a longer value is all data, as the lines of a private key are.
@@ -52,12 +57,15 @@ func isKeyLine(line string) bool {
 	return len(line) >= 2*minUnique && !strings.ContainsAny(line, " \t:\"<") && !strings.HasPrefix(line, "-----")
 }
 
-// withParts returns the secret, and the credentials in its value. Without isWhole, it returns only those credentials.
+// withParts returns the secret, the credentials in its value, and what its lines say. Without isWhole, it returns only those
+// credentials. Saved files have the numbers of the parts, so their order must not change.
 func (s secret) withParts(isWhole bool) (all []*secret) {
 	s.Value = strings.TrimSpace(s.Value)
 	parts := CredentialsIn(s.Value)
+	var lines []lineValue
 	if isWhole && !s.hidesNothing() {
 		all = append(all, &s)
+		lines = valuesOfLines(s.Value)
 		for line := range strings.Lines(s.Value) {
 			if line = strings.TrimSpace(line); isKeyLine(line) {
 				parts = append(parts, line)
@@ -67,6 +75,13 @@ func (s secret) withParts(isWhole bool) (all []*secret) {
 	for i, value := range parts {
 		part := &secret{Value: strings.TrimSpace(value), Origin: s.Origin, Name: s.Name, Part: i + 1, IsCredential: true}
 		if !part.hidesNothing() {
+			all = append(all, part)
+		}
+	}
+	for i, line := range lines {
+		part := &secret{Value: line.value, Origin: s.Origin, Name: s.Name, Part: len(parts) + i + 1, IsOfLine: true}
+		if !part.hidesNothing() {
+			part.IsCredential = IsCredentialField(line.key)
 			all = append(all, part)
 		}
 	}

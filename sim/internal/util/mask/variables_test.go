@@ -22,6 +22,18 @@ func draw(random *rand.Rand, characters string, length int) string {
 
 const lowerCase = "abcdefghijklmnopqrstuvwxyz"
 
+// origins are the ways in which a value becomes a secret, whatever its name.
+var origins = []func(name, value string){
+	learn,
+	func(name, value string) {
+		LearnVariables(UsedVariables{Given: map[string]string{name: value}, Read: []string{name}})
+	},
+	func(name, value string) {
+		LearnVariables(UsedVariables{Given: map[string]string{name: value}, ListsAll: true})
+	},
+	func(name, value string) { LearnVariables(UsedVariables{Set: []string{name + "=" + value}}) },
+}
+
 func TestAValueIsMaskedForItsOriginWhateverItLooksLike(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	shapes := []func() string{
@@ -34,16 +46,6 @@ func TestAValueIsMaskedForItsOriginWhateverItLooksLike(t *testing.T) {
 		func() string { return "hooks.example/" + draw(random, lowerCase, 8) },
 		func() string { return "http://localhost:8080/" + draw(random, lowerCase, 8) },
 	}
-	origins := []func(name, value string){
-		learn,
-		func(name, value string) {
-			LearnVariables(UsedVariables{Given: map[string]string{name: value}, Read: []string{name}})
-		},
-		func(name, value string) {
-			LearnVariables(UsedVariables{Given: map[string]string{name: value}, ListsAll: true})
-		},
-		func(name, value string) { LearnVariables(UsedVariables{Set: []string{name + "=" + value}}) },
-	}
 	t.Chdir(t.TempDir())
 	begin(t)
 	var values []string
@@ -53,12 +55,57 @@ func TestAValueIsMaskedForItsOriginWhateverItLooksLike(t *testing.T) {
 		values = append(values, value)
 	}
 	for _, value := range values {
-		for _, spelled := range []string{value, spell(value, "U"), spell("me:"+value, "B")} {
+		for _, spelled := range []string{value, spell(value, "U"), spell("me:"+value, "B"), strings.Trim(fmt.Sprintf("%#v", []byte(value))[len("[]byte"):], "{}")} {
 			document, _ := json.Marshal([]string{"--to=" + spelled})
 			if got := Text(string(document)); strings.Contains(got, spelled) || !json.Valid([]byte(got)) {
 				t.Errorf("%q: want valid JSON without the value, got %s", value, got)
 			}
 		}
+	}
+}
+
+func TestEachLineOfAValueIsMaskedAfterReformatting(t *testing.T) {
+	random := rand.New(rand.NewPCG(7, 8))
+	shapes := []string{
+		"%s\n%s", "%s\r\n%s\r\n", "user: %s\nphrase: '%s'\n", "{\n  \"client\": \"%s\",\n  \"keys\": [\"%s\", 1]\n}",
+		"[db]\nuser = %s\nport = 8080\nphrase = \"%s\";\n", "export LOGIN=%s\nPORT=8080\nsign=%s", "list:\n  - %s\n  - {name: %s, size: 1}",
+		"%s:x\n%s==", "<login>\n  <user>%s</user>\n</login>\n# %s & co", "-----BEGIN KEY-----\n%s\n%s\n-----END KEY-----",
+	}
+	reformats := []func(string) string{
+		func(s string) string { return strings.Replace(s, "\n", " (at 0s)\n", 1) },
+		func(s string) string { return strings.Join(strings.Fields(s), " ") },
+		func(s string) string { return strings.ReplaceAll(s, "\n", "\nvmreplay:     ") },
+		func(s string) string { return s[strings.IndexByte(s, '\n'):] },
+	}
+	t.Chdir(t.TempDir())
+	begin(t)
+	var values [][3]string
+	for round := range 3 * len(shapes) * len(origins) {
+		first := draw(random, lowerCase, 7+random.IntN(4))
+		second := draw(random, lowerCase+"123456789", 12+random.IntN(20))
+		value := fmt.Sprintf(shapes[round%len(shapes)], first, second)
+		origins[round/len(shapes)%len(origins)]("V"+draw(random, "BCFGLMQXZ", 6), value)
+		values = append(values, [3]string{value, first, second})
+	}
+	for _, v := range values {
+		for _, reformat := range reformats {
+			for _, letters := range []string{"", "K", "X", "M", "G"} {
+				if got := Text(spell(reformat(v[0]), letters)); strings.Contains(got, v[1]) || strings.Contains(got, v[2]) {
+					t.Errorf("%q: want no line, got %q", v[0], got)
+				}
+			}
+		}
+	}
+}
+
+func TestOrdinaryLinesOfAValueStayReadable(t *testing.T) {
+	t.Chdir(t.TempDir())
+	begin(t)
+	ObjectName("team-alpha")
+	const ordinary = "apiVersion: v1\nkind: Config\nclusters:\n- namespace: team-alpha\n  labels: {app: web}\nport = 8080\nPORT=8080\n\"debug\": true,\n},\n</login>\n"
+	learn("config", ordinary+"user: dummy-of-a-line\n")
+	if got, want := Foreign(ordinary+" user: dummy-of-a-line"), ordinary+" user: "+hidden; got != want {
+		t.Errorf("want %q, got %q", want, got)
 	}
 }
 
@@ -108,6 +155,20 @@ func TestAnObjectDoesNotPublishACredential(t *testing.T) {
 	LearnVariables(UsedVariables{Given: map[string]string{"API_TOKEN": "dummy-token-4711"}, Read: []string{"API_TOKEN"}})
 	if got := Text("dummy-token-4711 job-dummy4711"); strings.Contains(got, "dummy") {
 		t.Errorf("want no value, got %q", got)
+	}
+}
+
+func BenchmarkASecretWithThousandsOfLines(b *testing.B) {
+	var text strings.Builder
+	for i := range 10_000 {
+		fmt.Fprintf(&text, "  name: order-%d-of-the-shop\n", i)
+	}
+	for b.Loop() {
+		Begin(nil, "", nil)
+		learn("manifests", text.String())
+		if strings.Contains(Text("order-7-of-the-shop"), "order") {
+			b.Fatal("want no value")
+		}
 	}
 }
 

@@ -1,6 +1,10 @@
 package textfit
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+)
 
 // LongWords says what Wrap does with a word that is wider than a line.
 type LongWords int
@@ -14,10 +18,11 @@ const (
 )
 
 // Wrap breaks a line at spaces into lines of at most some columns, with one space between two words. Each line keeps the
-// indentation of the first, and all but the first add hanging to it. Without a word, there is no line.
+// indentation of the first, and all but the first add hanging to it. Without a word, there is no line. Wrap masks secrets,
+// because one that has spaces could not be found after a break.
 func Wrap(line string, columns int, hanging string, long LongWords) (lines []string) {
 	indent := line[:len(line)-len(strings.TrimLeft(line, " "))]
-	text := strings.Join(strings.Fields(line), " ")
+	text := strings.Join(strings.Fields(mask.Text(line)), " ")
 	for prefix := indent; text != ""; prefix = indent + hanging {
 		length := lengthOfLine(text, columns-len(prefix), long)
 		lines = append(lines, prefix+text[:length])

@@ -345,3 +345,28 @@ func TestHostileTextStaysText(t *testing.T) {
 		t.Errorf("want the suite's markup as the text of a failure, got %q and the error %v", cases, err)
 	}
 }
+
+// scenarioWithCopies copies a Secret of several lines, and the value of a rejected patch, into a ConfigMap.
+const scenarioWithCopies = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: copies}
+given:
+  objects:
+    - {apiVersion: v1, kind: Secret, metadata: {name: db, namespace: default}, stringData: {ini: %[1]q}}
+    - {apiVersion: v1, kind: ConfigMap, metadata: {name: copy, namespace: default}, data: {ini: %[1]q, other: %[2]q}}
+timeline:
+  - {at: 1s, mayBeRejected: true, patch: {kind: Secret, name: default/db, merge: {stringData: {"no key": %[2]q}}}}
+until: 5s
+expect:
+  - {name: ends, finalState: [{apiVersion: v1, kind: Secret, metadata: {name: db, namespace: default}, data: {ini: %[3]s}}]}
+`
+
+func TestLinesAndUnstoredValuesOfASecretStayMasked(t *testing.T) {
+	t.Parallel()
+	p := newPlanting(t, t.TempDir())
+	lines := "user = " + p.secret("a first line") + "\nport = 8080\n" + p.secret("a last line")
+	expected := base64.StdEncoding.EncodeToString([]byte(p.secret("an expected value")))
+	p.plantFiles(map[string]string{"copies.yaml": fmt.Sprintf(scenarioWithCopies, lines, p.secret("a rejected patch"), expected)})
+	p.run(exitFailed, "run copies.yaml"+allReports, `data.ini: expected \(hidden\), found \(hidden\)`)
+	p.run(exitOK, "show copies.yaml --object ConfigMap", `user = masked-secret`, `port = 8080`)
+}
