@@ -3,6 +3,8 @@ package kind
 import (
 	"fmt"
 	"maps"
+	"math"
+	"slices"
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -50,16 +52,36 @@ func (s *State) Typed(empty func() runtime.Object) (runtime.Object, error) {
 func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object, error) {
 	object := empty()
 	err := jsonconv.FromContent(content, object)
-	if err == nil {
+	if err == nil && !hasLargeInteger(content) {
 		return object, nil
 	}
 	// Use the JSON decoder's error: it names the field, and always the same one if several are
-	// wrong.
+	// wrong. It also rejects an integer that overflows its field, which FromContent truncates.
 	if named := json.Unmarshal(AppendJSON(nil, content), empty()); named != nil {
 		err = named
 	}
+	if err == nil {
+		return object, nil
+	}
 	gvk := schema.FromAPIVersionAndKind(fmt.Sprint(content["apiVersion"]), fmt.Sprint(content["kind"]))
 	return nil, apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", gvk.Kind, gvk.Version, gvk.Kind, err))
+}
+
+// hasLargeInteger reports whether decoded JSON has an integer that needs more than 32 bits.
+func hasLargeInteger(value any) bool {
+	switch v := value.(type) {
+	case int64:
+		return v < math.MinInt32 || v > math.MaxInt32
+	case []any:
+		return slices.ContainsFunc(v, hasLargeInteger)
+	case map[string]any:
+		for _, field := range v {
+			if hasLargeInteger(field) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Identify returns the hash of content, ignoring run-specific metadata.
