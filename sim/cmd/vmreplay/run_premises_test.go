@@ -44,6 +44,29 @@ func TestACheckThatCouldNotHaveFailedLeavesNoVerdict(t *testing.T) {
 	answers(t, "run meant.yaml --variant both --strict", exitOK, "0 unexpected")
 }
 
+func TestACheckThatNeverAppliedIsNeitherRedNorGreen(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		head       = "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: idle}\nuntil: 5s\n"
+		misspelled = head + "expect:\n  - {name: c, never: 'pod(\"default/wep\").status.phase == \"Failed\"'}\n"
+		untried    = head + "expect:\n  - {name: c, eventually: 'pods().size() > 1', ofWhen: 'pods().size() > 0', within: 1s}\n"
+		red        = "verdicts: {red: {none: [c]}}\n"
+		warning    = "it fails only because it never applied"
+	)
+	writeScenarios(t, map[string]string{
+		"green.yaml": misspelled, "red.yaml": misspelled + red, "untried.yaml": untried + red, "cut.yaml": head,
+		"meant.yaml":    strings.Replace(untried, "1s", "1s, allowAbsent: true", 1) + red,
+		"violated.yaml": misspelled + "  - {name: d, always: 'pods().size() > 0'}\n",
+	})
+	for _, file := range []string{"green.yaml", "red.yaml", "untried.yaml"} {
+		answers(t, "run "+file, exitInconclusive, warning)
+		answers(t, "run --strict "+file, exitFailed, warning)
+	}
+	answers(t, "run --strict meant.yaml", exitOK, "0 unexpected")
+	answers(t, "run violated.yaml", exitFailed, "red by c, d")
+	answers(t, "run --strict cut.yaml", exitFailed, "neither a check nor a controller")
+}
+
 func TestOnlyTheUsersChecksOfAGeneratedScenarioMustApply(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -87,11 +110,13 @@ func TestAMillionPodsAreRefused(t *testing.T) {
   template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}}}`, kind, replicas)
 	}
 	writeScenarios(t, map[string]string{
-		"given.yaml": header + "given: {fakes: cluster, objects: [" + workload("StatefulSet", 1_000_000) + "]}",
+		"given.yaml":     header + "given: {fakes: cluster, objects: [" + workload("StatefulSet", 1_000_000) + "]}",
+		"overflows.yaml": header + "given: {fakes: cluster, objects: [" + workload("Deployment", 1<<32+1) + "]}",
 		"scaled.yaml": header + "given: {fakes: cluster, objects: [" + workload("Deployment", 1) + "]}\n" +
 			"timeline: [{at: 10s, patch: {kind: Deployment, name: default/web, merge: {spec: {replicas: 1000000}}}}]",
 	})
 	answers(t, "run given.yaml --repeat 2", exitInconclusive, "at most 10000 pods", "the scenario has set StatefulSet default/web to 1000000")
+	answers(t, "run overflows.yaml", exitBadInput, "number 4294967297", "replicas of type int32")
 	answers(t, "run scaled.yaml --repeat 2", exitInconclusive, "at most 10000 pods", "user has set Deployment default/web to 1000000")
 }
 

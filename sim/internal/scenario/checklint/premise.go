@@ -76,7 +76,7 @@ func (f *premiseFinder) visit(e ast.NavigableExpr) {
 }
 
 // call adds the premises of an operator or a function.
-func (f *premiseFinder) call(e ast.Expr) {
+func (f *premiseFinder) call(e ast.NavigableExpr) {
 	switch function, args := e.AsCall().FunctionName(), e.AsCall().Args(); function {
 	case operators.Index:
 		if args[1].Kind() == ast.LiteralKind {
@@ -91,6 +91,8 @@ func (f *premiseFinder) call(e ast.Expr) {
 		}
 	case operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals:
 		f.comparison(args[0], args[1])
+	case "startsWith", "endsWith", "contains", "matches":
+		f.namePattern(e)
 	case "orValue":
 		f.fallback(e.AsCall().Target(), args[0])
 	}

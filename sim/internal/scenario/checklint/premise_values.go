@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/google/cel-go/common/ast"
+	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types"
 )
 
@@ -98,8 +99,7 @@ func (f *premiseFinder) selector(field ast.Expr, value string) {
 	}
 	parent, name, _ := selection(path)
 	isLabel := fieldName(parent) == "labels"
-	isName := fieldName(parent) == "metadata" && name == "name" && len(f.loops) > 0
-	if !isLabel && !isName {
+	if !isLabel && !f.isNameOfItem(path) {
 		return
 	}
 	p := premise{test: fmt.Sprintf("dyn(%s) == %q", f.text(field), value), never: fmt.Sprintf("%s was never %q", f.text(field), value)}
@@ -109,6 +109,29 @@ func (f *premiseFinder) selector(field ast.Expr, value string) {
 		p.hint = func(run *recording) string { return suggestion(value, run.labelValues(f.reads, name), "the run had") }
 	}
 	f.add(p)
+}
+
+// isNameOfItem reports whether a node selects the name of an object within a loop.
+func (f *premiseFinder) isNameOfItem(e ast.Expr) bool {
+	parent, name, ok := selection(e)
+	return ok && name == "name" && fieldName(parent) == "metadata" && len(f.loops) > 0
+}
+
+// namePattern is selector for a call such as p.metadata.name.matches("^web"). A negated call only sets some objects aside,
+// which need not exist.
+func (f *premiseFinder) namePattern(call ast.NavigableExpr) {
+	operands := call.AsCall().Args()
+	if call.AsCall().IsMemberFunction() {
+		operands = append([]ast.Expr{call.AsCall().Target()}, operands...)
+	}
+	if len(operands) != 2 || !f.isNameOfItem(operands[0]) || operands[1].Kind() != ast.LiteralKind {
+		return
+	}
+	if around, ok := call.Parent(); ok && argumentsOf(around, operators.LogicalNot) != nil {
+		return
+	}
+	text := f.text(call)
+	f.add(premise{test: text, never: text + " was never true", isUpToController: func(*recording) bool { return true }})
 }
 
 // enumOf returns the values to which the schema limits a field, or nil.

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
-// A Warning is about a check that passed without testing anything, a stub that never answered, or an input that
+// A Warning is about a check that has tested nothing, a stub that never answered, or an input that
 // the simulation ignores.
 type Warning struct {
 	Pos     scenario.Pos
@@ -72,6 +72,11 @@ func (a *Analysis) Review(r *run.Result, authorship Authorship) (review Review) 
 		needNotApply := c.AllowAbsent || authorship.isGenerated(c, r.Scenario.Expect)
 		isExempt := needNotApply && c.Demand.Traits().Condition.Source == ""
 		if at < 0 || isExempt {
+			continue
+		}
+		// Under the faults of a saved finding, a check that no longer applies may be the very failure that was found.
+		if result := r.Checks[at]; !result.OK && result.Vacuous && !needNotApply && r.Scenario.Grace == 0 {
+			review.Add(c.Pos, fmt.Sprintf("check %q: it fails only because it never applied, so it has tested nothing%s", c.Name, ifMeant))
 			continue
 		}
 		problem, couldFail := a.problemOf(c, r.Checks[at], r, authorship)
@@ -200,7 +205,14 @@ func problemWithoutExpression(demand check.Demand, result check.Result, run *rec
 		return "it could not have failed, because the run lacks " + result.Lacks + ifMeant
 	}
 	switch demand := demand.(type) {
+	case *check.Ends:
+		if len(demand.Objects) == 0 {
+			return "it could not have failed, because its list is empty: list the expected objects, or remove the check"
+		}
 	case *check.AtMost:
+		if len(demand.Bounds) == 0 {
+			return "it could not have failed, because its list is empty: list the limits, or remove the check"
+		}
 		for _, b := range demand.Bounds {
 			if b.Under != "" && len(run.keysOf(b.Under)) == 0 {
 				return "no " + b.Under + " ever existed" + ifMeant

@@ -46,7 +46,11 @@ func (r *PlanRunner) Run(cases []scenariofiles.PlannedRun) []page.Run {
 
 // RunUntil is like Run, but leaves out the cases that have not ended when ctx does.
 func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenariofiles.PlannedRun) []page.Run {
-	return withholdVerdicts(r.runEach(ctx, cases))
+	runs := withholdVerdicts(r.runEach(ctx, cases))
+	if !r.Strict {
+		withholdFailures(runs)
+	}
+	return runs
 }
 
 // runEach is RunUntil for a caller that has its own expectations. A warning does not yet leave a run without a verdict.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
@@ -67,10 +68,32 @@ func withholdVerdicts(runs []page.Run) []page.Run {
 		r := &runs[i]
 		for _, w := range r.Warnings {
 			if w.LeavesNoVerdict && r.AsExpected() {
-				r.IsUntested = true
-				r.Unexpected = "no verdict: a part of the scenario was not tested, as its warning says"
+				markUntested(r)
 			}
 		}
 	}
 	return runs
+}
+
+// withholdFailures marks the runs that should pass, and fail only checks that never applied. A check that another run has
+// exercised has no warning, so its failure stands.
+func withholdFailures(runs []page.Run) {
+	for i := range runs {
+		r := &runs[i]
+		isViolated := func(c report.Check) bool {
+			isExcuse := func(w report.Warning) bool {
+				return w.LeavesNoVerdict && w.File == c.File && w.Line == c.Line && w.Column == c.Column
+			}
+			hasNeverApplied := c.Vacuous && slices.ContainsFunc(r.Warnings, isExcuse)
+			return !c.OK && !hasNeverApplied
+		}
+		if r.Status == "" && r.Verdict == report.Fail && r.Expected == report.Pass && !slices.ContainsFunc(r.Checks, isViolated) {
+			markUntested(r)
+		}
+	}
+}
+
+func markUntested(r *page.Run) {
+	r.IsUntested = true
+	r.Unexpected = "no verdict: a part of the scenario was not tested, as its warning says"
 }

@@ -32,7 +32,7 @@ func Review(replayed similar.ScenarioReplay) checklint.Review {
 		review.Add(c.Pos, fmt.Sprintf("check %q: its oracle had nothing to compare, so the finding was not tested; if that is meant, add allowAbsent: true to the check", c.Name))
 	}
 	// The bug of one variant may keep a check from applying. The variants that pass then say whether that check can fail.
-	leavesItToOthers := r.Red() && len(r.Scenario.Verdicts.Green) > 0
+	leavesItToOthers := r.Red() && len(r.Scenario.Expected(r.Variant)) > 0 && len(r.Scenario.Verdicts.Green) > 0
 	for i, w := range review.Warnings {
 		review.Warnings[i].LeavesNoVerdict = !leavesItToOthers && !w.CouldFail && isNeededCheck(r.Scenario, w.Pos)
 	}
@@ -41,6 +41,10 @@ func Review(replayed similar.ScenarioReplay) checklint.Review {
 	}
 	review.Warnings, review.Notes = append(ignored.Warnings, review.Warnings...), ignored.Notes
 	review.Warnings = append(review.Warnings, maskedInputs(r.Scenario)...)
+	if isAuthored && len(r.Scenario.Expect) == 0 && len(r.Scenario.Controllers) == 0 { // with a controller, the built-in checks may be all that is meant
+		const problem = "the scenario has neither a check nor a controller, so it tests nothing: add the key expect, which a file that was cut short lacks"
+		review.Warnings = append(review.Warnings, checklint.Warning{Pos: r.Scenario.Pos, Message: problem})
+	}
 	if f := replayed.UntestedFault(); f != nil {
 		const problem = "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault"
 		review.Warnings = append(review.Warnings, checklint.Warning{Pos: f.Pos, Message: problem, LeavesNoVerdict: true})
