@@ -12,6 +12,8 @@ func TestShardsMayDifferOnlyInWhatBelongsToTheJob(t *testing.T) {
 	if err := os.WriteFile(temporary, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+	t.Setenv("HOME", "/home/runner")
+	t.Setenv("XDG_CACHE_HOME", "/cache")
 	for _, c := range []struct {
 		name, first, second string
 		isSame              bool
@@ -22,6 +24,12 @@ func TestShardsMayDifferOnlyInWhatBelongsToTheJob(t *testing.T) {
 		{"FEATURE", "0", "1", false},
 		{"API", "v1", "v2", false},
 		{"PREFIX", "/no-such-folder/a", "/no-such-folder/b", false},
+		{"DATA", "/etc/no-such-a.yaml", "/etc/no-such-b.yaml", false},
+		{"DATA", "/etc", "/usr", false},
+		{"DATA", "/tmp/../etc/a", "/tmp/../etc/b", false},
+		{"SOCKET", "unix:///dev/a.sock", "unix:///dev/b.sock", false},
+		{"SOCKET", "unix:///tmp/a.sock", "unix:///tmp/b.sock", true},
+		{"TOOLS", "/home/runner/a", "/cache/b", true},
 		{"CONFIG", "/first/a.yaml", "/second/a.yaml", true},
 		{"CONFIG", "/first/a.yaml", "/second/b.yaml", false},
 		{"ASSETS", "/tmp/a/1.36.0-linux-amd64", "/tmp/b/1.36.2-linux-amd64", true},
@@ -50,6 +58,20 @@ func TestShardsMayDifferOnlyInWhatBelongsToTheJob(t *testing.T) {
 		if (err == nil) != c.isSame || (err != nil && !strings.Contains(err.Error(), "values of "+c.name+":")) {
 			t.Errorf("%+v: got %v", c, err)
 		}
+	}
+}
+
+func TestAPathBesideTheModuleCountsFromTheRepository(t *testing.T) {
+	digests := func(file string) VariableDigests {
+		root := filepath.Join(t.TempDir(), "shop")
+		if err := os.MkdirAll(filepath.Join(root, ".git"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		job := ShardJob{Index: 1, Count: 2, Checkout: filepath.Join(root, "operator")}
+		return job.Digests([]string{"DATA"}, []string{"DATA=" + filepath.Join(root, file)})
+	}
+	if digests("a.yaml").Accepts(digests("a.yaml")) != nil || digests("a.yaml").Accepts(digests("b.yaml")) == nil {
+		t.Error("want a refusal only for two different files of the repository")
 	}
 }
 

@@ -50,17 +50,17 @@ func (j *ShardJob) Digests(read, env []string) VariableDigests {
 	return all
 }
 
-// pathOfMachine stands for each path that belongs to the machine.
-const pathOfMachine = "path"
+// pathOfJob stands for each path that belongs to the job.
+const pathOfJob = "path"
 
 func (j *ShardJob) digestsOf(name, value string) string {
 	value = j.withoutCheckout(value)
-	if isPathOfMachine(value) {
+	if j.isPathOfJob(value) {
 		// The folder of envtest's servers is named for their version.
 		if version := serversFolder.FindStringSubmatch(value); version != nil {
 			return j.digestOf(name, version[1])
 		}
-		return pathOfMachine
+		return pathOfJob
 	}
 	digests := []string{j.digestOf(name, value)}
 	for _, form := range j.withoutShardNumber(name, value) {
@@ -82,31 +82,40 @@ func (j *ShardJob) digestOf(name, value string) string {
 	return j.known[key]
 }
 
-// withoutCheckout makes the paths in the checkout relative, apart from those in a temporary folder there.
-func (j *ShardJob) withoutCheckout(value string) string {
-	if temporary := os.TempDir(); isBelow(temporary, j.Checkout) && isBelow(value+"/", temporary) {
-		return value
+// root returns the top folder of the repository that has the checkout, or else the checkout.
+func (j *ShardJob) root() string {
+	for dir := j.Checkout; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
+			return dir
+		}
 	}
-	if value == j.Checkout {
-		return "."
-	}
-	return strings.ReplaceAll(value, j.Checkout+"/", "./")
+	return j.Checkout
 }
 
-// isPathOfMachine reports whether a value is the absolute path of a folder, of a file that is yet to be written, or of a file
-// in the home or the temporary folder. The path of another file is a setting, and so is a path such as /api/v2 whose top folder
-// does not exist.
-func isPathOfMachine(value string) bool {
-	below, isAbsolute := strings.CutPrefix(strings.TrimPrefix(value, "unix://"), "/")
-	top, _, _ := strings.Cut(below, "/")
-	if _, err := os.Stat("/" + top); !isAbsolute || top == "" || err != nil {
+// withoutCheckout makes the paths in the repository relative, apart from those in a temporary folder there.
+func (j *ShardJob) withoutCheckout(value string) string {
+	root := j.root()
+	if temporary := os.TempDir(); isBelow(temporary, root) && isBelow(value+"/", temporary) {
+		return value
+	}
+	if value == root {
+		return "."
+	}
+	return strings.ReplaceAll(value, root+"/", "./")
+}
+
+// foldersOfJob holds the variables that name a job's home, its temporary folders and its caches.
+var foldersOfJob = strings.Fields(`HOME TMPDIR RUNNER_TEMP XDG_RUNTIME_DIR XDG_CACHE_HOME RUNNER_TOOL_CACHE GOCACHE GOMODCACHE GOPATH`)
+
+// isPathOfJob reports whether a value is a folder above the checkout, or a path in one of the job's own folders. Any other path
+// is a setting, whether or not it exists.
+func (j *ShardJob) isPathOfJob(value string) bool {
+	path := filepath.Clean(strings.TrimPrefix(value, "unix://"))
+	if !filepath.IsAbs(path) {
 		return false
 	}
-	if info, err := os.Stat(value); err != nil || !info.Mode().IsRegular() {
-		return true
-	}
-	folders := []string{"/tmp", os.Getenv("TMPDIR"), os.Getenv("HOME"), os.Getenv("RUNNER_TEMP")}
-	return slices.ContainsFunc(folders, func(folder string) bool { return isBelow(value, folder) })
+	isInFolder := func(name string) bool { return isBelow(path+"/", os.Getenv(name)) }
+	return isBelow(j.Checkout, path) || isBelow(path+"/", "/tmp") || slices.ContainsFunc(foldersOfJob, isInFolder)
 }
 
 func isBelow(path, folder string) bool {
