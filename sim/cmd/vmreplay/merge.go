@@ -180,7 +180,7 @@ func readReports(file string) ([]*finding.Report, error) {
 	}
 	reports, err := finding.ReadReports(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: expected a report of vmreplay explore --format json: %w", file, err)
+		return nil, fmt.Errorf("%s: expected the report that a search writes with --shard and --format json: %w", file, err)
 	}
 	return reports, nil
 }

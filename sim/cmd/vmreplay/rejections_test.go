@@ -210,8 +210,8 @@ func TestBadCommandLinesAreRejected(t *testing.T) {
 		"explore IDLE --variant none --format jsn":      {`did you mean "json"\?`},
 		"explore IDLE --variant none --update-baseline": {"^--update-baseline: expected --baseline FILE"},
 		"explore nowhere.yaml --variant none":           {"there is no such file"},
-		"merge empty.json":                              {"empty.json: expected a report of vmreplay explore --format json: the list of reports is empty"},
-		"merge bad.json":                                {"bad.json: expected a report of vmreplay explore"},
+		"merge empty.json":                              {"empty.json: expected the report that a search writes with --shard and --format json: the list of reports is empty"},
+		"merge bad.json":                                {"bad.json: expected the report that a search writes"},
 	} {
 		t.Run(line, func(t *testing.T) {
 			expectRejection(t, strings.Fields(strings.ReplaceAll(line, "IDLE", idleFile)), words...)

@@ -73,7 +73,7 @@ func chooseFlake(a *cli.App, c *cobra.Command, o *reproduceOptions, in *bugrepor
 		log.SupplyName(o.flake.Name, checkout)
 	}
 	if !log.HasTests && len(log.Failures) == 0 {
-		announceBugReport(a, "it names no failed test of this checkout")
+		announceBugReport(a, "it names no failed test of this checkout", "if it is the output of a test, add --test with the name of that test")
 		return nil, nil
 	}
 	in.Progress = readProgress(a)

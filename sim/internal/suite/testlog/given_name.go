@@ -35,10 +35,8 @@ func (l *TestLog) SupplyName(name string, checkout *Modules) {
 }
 
 // addBareName enters a test into a report that has no line of any test. Its text may still have the test's message.
+// If the checkout has no such test, Find says so.
 func (l *TestLog) addBareName(named *LoggedFailure, checkout *Modules) {
-	if !mayDeclare(checkout.allTests(), named) {
-		return
-	}
 	named.Origin = l.fragments.packageVerdict
 	if len(l.fragments.text) > 0 {
 		named.Origin = l.fragments.text[0].at

@@ -62,6 +62,8 @@ func TestTheUserSuppliesTheNameThatALogLacks(t *testing.T) {
 		{at("util/u.go:2"), "wine", "cellar: A cellar stores wine, at [util/u.go:2]"},
 		{at("util/u.go:2"), "", "name the spec with --test"},
 		{at("util/u.go:2"), "A pantry stores cheese", `expected the test "A pantry stores cheese"`},
+		{"it was late again", "TestClsoes", "correct that name, or check out the commit of the log. The nearest names are:\n  \"TestCloses\""},
+		{"it was late again", "Clsoes", `"TestCloses"`},
 		{"    a_test.go:4: late", "TestCloses", "shop: TestCloses, at [shop/a_test.go:4]"},
 		{"    a_test.go:4: late", "TestCloses/at_night", "shop: TestCloses/at_night, at [shop/a_test.go:4]"},
 		{"    a_test.go:2: late", "Closes", "shop: TestCloses, at [shop/a_test.go:2], moved"},

@@ -102,8 +102,12 @@ func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, erro
 	if found != nil {
 		return found, nil
 	}
+	declared := c.declared(t.Kind, named...)
+	if t.Basis == GivenName { // its kind is a guess
+		declared = slices.Concat(c.declared(GoTest, named...), c.declared(Spec, named...))
+	}
 	var names []string
-	for _, d := range c.declared(t.Kind, named...) {
+	for _, d := range declared {
 		names = append(names, d.name())
 	}
 	if isCertain {

@@ -66,6 +66,9 @@ func (t *LocatedTest) spelledOut(names []string) (longest string) {
 // gone returns the error for a test that is not among the names of a package or a checkout.
 func gone(f *LoggedFailure, where string, names []string) error {
 	text := fmt.Sprintf("%s: expected the test %q in %s, found none: check out the commit of the log, or correct the name in the log", f.Origin, f.Name, where)
+	if f.Basis == GivenName {
+		text = fmt.Sprintf("--test: expected the test %q in %s, found none: correct that name, or check out the commit of the log", f.Name, where)
+	}
 	wanted, scores := trigrams(Unlabelled(f.Name)), map[string]float64{}
 	for _, name := range names {
 		shared, own := 0, trigrams(name)

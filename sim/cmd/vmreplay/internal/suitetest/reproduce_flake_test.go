@@ -96,7 +96,7 @@ func TestReproduceFromANameAlone(t *testing.T) {
 func TestReproduceSaysHowItReadsItsInput(t *testing.T) {
 	const logged = "E0102 15:04:05.000000 1 db.go:42] failed\n"
 	for report, want := range map[string]string{
-		logged: `^input +a bug report: it names no failed test`,
+		logged: `(?s)^input +a bug report: it names no failed test.*add --test with`,
 		"TestParallelNeighbour misses this:\n" + logged:                      `(?s)it only mentions a test.*add --test TestParallelNeighbour`,
 		"```\nmake: the target has failed\nFAIL\texample.com/a\t0.1s\n```\n": `(?s)pass the whole log.*read as the report of a failed test`,
 	} {
