@@ -1,25 +1,32 @@
 // Package racegate implements vmreplay test --base: a search that fails only for the races that a change adds.
 //
-// # Which tests are searched
+// # Which suites are searched
 //
-// A suite reaches the change if it links a package with changed code, or may read a changed file. That is decided from go list,
-// before any build, so a change of documents passes within seconds. Only a wrapped command has to build its suites first.
+// A suite reaches the change if it links changed code, or if its code names the folder of a changed file. For any other file, one
+// run without faults shows what the suite reads. Where the base cannot have its own version of an input, such as a generated file
+// that git ignores, a race on the base proves nothing.
 //
-// Within such a suite, the search takes each edited test, and each test that enters a changed function in a run without faults.
-// Whatever that run cannot attribute selects all tests: a changed set-up, data file, dependency or generated file, and a changed
-// function that no test enters, because a fault may lead there.
+// # Which faults are tried
+//
+// plan.go tells the search which functions and tests have changed, and who calls those functions. The search compares that with
+// its run without faults (planning.ChangeScope), runs the resulting plan, and ends. An unfinished plan has no verdict. ledger.go
+// lets the next command continue such a plan, and spare.go uses the time that a finished one leaves.
 //
 // # Whether a finding is new
 //
-// The base is built only for a finding, if possible through an overlay on the working tree. It gets the finding's schedule, then similar schedules, and then a short search of the
-// finding's test. A failure there counts only if it is the same race, because one test may have an old and a new one.
+// The base is built only for a finding, if possible through an overlay on the working tree. Tests are paired by their bodies, so a
+// renamed or moved test runs in the package that it came from. The base gets the finding's schedule, then similar schedules, and
+// then a short search of the finding's test.
 //
-// If the base's own tests lack the race, the base's code runs with the tests of the working tree. A race that shows there is old,
-// and fails the change only if its test can fail without an injected error. A new test often needs the new code. The base's own
-// tests then get that test's injected error, wherever they make the same request from the same lines.
+// A failure there counts only if it is the same race. Two faults are the same if the change maps their source lines onto each
+// other: the line of a request with its caller, or the go statement of a goroutine. A line that the change removes stands for at
+// most one line that it adds, so an edited line keeps its old race, and a second line beside it is new.
 //
-// The search takes most failures of an assertion for repeats of the first race there. So if all races are old, the base also gets
-// the schedule of each such failure, with and without the faults of the known races. A failure that the base lacks is analysed, and
-// its race is judged like any other. That also finds the new or edited test that an old race makes flaky. A test that takes the
-// place of a removed one is not new.
+// If the base's own tests lack a race that needs an injected error, the base's code runs with the tests of the working tree, and a
+// race that shows there is old. If those tests need the new code, the base's own tests get the error wherever they make the same
+// request from the same lines.
+//
+// The search takes most failures of an assertion for repeats of the first race there. So until the change fails, each such failure
+// runs again without the faults of the known races, and the base gets what remains. A failure that the base lacks is analysed and
+// judged like any other. Whatever the deadline leaves uncompared has no verdict.
 package racegate

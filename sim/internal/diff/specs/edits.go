@@ -31,8 +31,8 @@ type DeclaredTest struct {
 	Title, File string
 	First, Last int
 	IsSpec      bool
-	// IsEdited includes the test's set-up and helpers. IsRenamed reports that the base has its body under another title.
-	IsEdited, IsRenamed bool
+	// IsEdited includes the test's set-up and helpers.
+	IsEdited bool
 }
 
 // CompareTests compares the test files of two revisions of a package, which are given by their paths from its folder. Among them
@@ -49,12 +49,10 @@ func CompareTests(baseFiles, headFiles map[string][]byte) TestEdits {
 		if d.runsSpecs {
 			continue
 		}
-		isEarlierVersion := func(old *declaration) bool { return slices.Equal(old.body(), d.body()) }
-		isRenamed := d.edit == isNew && slices.ContainsFunc(base, isEarlierVersion)
 		mayBeEdited := d.isInHelper && changesMoreThanSpecs
 		edits.Tests = append(edits.Tests, DeclaredTest{
 			Title: d.title, File: d.file, First: d.first, Last: d.last, IsSpec: d.isSpec,
-			IsEdited: d.edit != unedited || mayBeEdited, IsRenamed: isRenamed,
+			IsEdited: d.edit != unedited || mayBeEdited,
 		})
 	}
 	return edits

@@ -36,9 +36,7 @@ func describeEdits(edits TestEdits) string {
 		found = append(found, "set-up")
 	}
 	for _, test := range edits.Tests {
-		if test.IsRenamed {
-			found = append(found, "renamed "+test.Title)
-		} else if test.IsEdited {
+		if test.IsEdited {
 			found = append(found, test.Title)
 		}
 	}
@@ -51,8 +49,8 @@ func TestWhatAChangeDoesToTests(t *testing.T) {
 		{`check("opens")`, `check("edited")`, "opens"},
 		{`check("shared")`, `check("edited")`, "is shared"},
 		{`check("unit")`, `check("edited")`, "is shared, TestUnit"},
-		{`It("opens"`, `It("begins"`, "renamed begins"},
-		{"TestUnit", "TestRenamed", "is shared, renamed TestRenamed"},
+		{`It("opens"`, `It("begins"`, "begins"},
+		{"TestUnit", "TestRenamed", "is shared, TestRenamed"},
 		{"// more", `It("moves", func() { check("moves") })`, "moves"},
 		{"// more", `Context("when closed", func() { behaves() })`, "is shared, opens, closes"},
 		{`"manager"`, `"edited"`, "set-up, is shared"},

@@ -52,6 +52,8 @@ type SuiteCollector struct {
 	unsaved error
 	// planned holds the search and the replays that the command has to account for. Conclude turns what is missing into notes.
 	planned *verdict.Record
+	// remarks holds a sentence for the findings of some races, by their IDs.
+	remarks map[string]string
 	// origins holds what the base of a change says about each race, by its ID. It is nil in a search without a base.
 	origins map[string]RaceOrigin
 }
@@ -93,6 +95,7 @@ func (l *SuiteCollector) noteExcuse(f races.Failed) {
 // addRace enters and stores a race that the search has found.
 func (l *SuiteCollector) addRace(r *races.Race) {
 	origin, hasOrigin := l.origins[r.ID]
+	remark := l.remarks[r.ID]
 	r = l.underSavedID(r)
 	f, file := Finding(l.Built, r), racefile.Of(l.Built, r)
 	f.Race.Culprits = r.Culprits
@@ -116,13 +119,16 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	if hasOrigin && i < 0 {
 		l.applyOrigin(f, origin)
 	}
+	if remark != "" {
+		f.Notes = append(f.Notes, remark)
+	}
 	l.add(f, failingRun{l.Built, r})
 }
 
 // underSavedID returns a race with the ID of its saved file, if that file has one of the race's other IDs. Of several races
 // that one file matches, the race that has that ID already keeps it, or else the first takes it.
 func (l *SuiteCollector) underSavedID(r *races.Race) *races.Race {
-	i := slices.IndexFunc(l.kept, func(f *racefile.RaceFile) bool { return r.HasID(f.Race.ID, f.Race.Test.Name) })
+	i := slices.IndexFunc(l.kept, func(f *racefile.RaceFile) bool { return r.Identity().Matches(f.Race.ID, f.Race.Test.Name) })
 	if i < 0 || l.fileOf(r.ID) != nil || slices.Contains(l.foundIDs, l.kept[i].Race.ID) {
 		return r
 	}
@@ -152,10 +158,8 @@ func (l *SuiteCollector) save(f *racefile.RaceFile) string {
 }
 
 func (l *SuiteCollector) add(f *finding.Finding, run failingRun) {
-	for _, id := range append([]string{f.ID}, run.race.OtherIDs.Superseded...) {
-		if file := l.fileOf(id); file != nil && file.Accepted != "" && f.Known == nil {
-			f.Known = &finding.Known{ID: id, Scenario: l.report.Scenario, Reason: file.Accepted, Budget: 1, Depth: 1}
-		}
+	if file := l.fileAccepting(run.race); file != nil && f.Known == nil {
+		f.Known = &finding.Known{ID: file.Race.ID, Scenario: l.report.Scenario, Reason: file.Accepted, Budget: 1, Depth: 1}
 	}
 	f.Attach(run)
 	l.report.Findings = append(l.report.Findings, *f)
@@ -167,20 +171,6 @@ func (l *SuiteCollector) fileOf(id string) *racefile.RaceFile {
 		return l.kept[i]
 	}
 	return nil
-}
-
-func (l *SuiteCollector) acceptedIDs() (ids []string) {
-	for _, f := range l.kept {
-		if f.Accepted != "" {
-			ids = append(ids, f.Race.ID)
-		}
-	}
-	for _, k := range l.Judging.Baseline {
-		if k.Scenario == l.report.Scenario {
-			ids = append(ids, k.ID)
-		}
-	}
-	return ids
 }
 
 // ServerVersions returns versions of Kubernetes as the reports have them.

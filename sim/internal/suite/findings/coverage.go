@@ -87,6 +87,14 @@ func (c Coverage) Untried() string {
 	return fmt.Sprintf("%d%% %s", 100-percentTried, faults)
 }
 
+// Tried returns the share of the trials that have run, or "" if none is planned. It rounds down.
+func (c Coverage) Tried() string {
+	if c.planned == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d%% of the planned faults", 100*c.tried/c.planned)
+}
+
 // IsRemembered reports whether the next search with the same command continues this one.
 func (c Coverage) IsRemembered() bool { return c.searches > 0 }
 
@@ -114,7 +122,7 @@ func (c Coverage) Advice() string {
 	case c.isWithinReach():
 		return "to try all planned faults, " + again + c.limitForAll()
 	case c.tests > 1:
-		return "select fewer tests, with one package and -run or -ginkgo.focus, and search those with --for " + roundedUp(timeForFewerTests)
+		return "select fewer tests, with one package and -run or -ginkgo.focus, and search those with --for " + RoundedUp(timeForFewerTests)
 	case c.took < timeForFewerTests:
 		return "to try more faults, " + again + c.timeLimit(timeForFewerTests)
 	}
@@ -149,7 +157,7 @@ func (c Coverage) limitForAll() string {
 
 // timeLimit returns the flags with which a search takes some time, and is not ended earlier by its present --budget.
 func (c Coverage) timeLimit(d time.Duration) string {
-	limit := "--for " + roundedUp(d)
+	limit := "--for " + RoundedUp(d)
 	switch {
 	case c.isSharded: // shards need a budget
 		return fmt.Sprintf("--budget %d %s", c.roundsInAll, limit)
@@ -159,8 +167,8 @@ func (c Coverage) timeLimit(d time.Duration) string {
 	return limit
 }
 
-// roundedUp returns a value for --for without the digits that an estimate does not have.
-func roundedUp(d time.Duration) string {
+// RoundedUp returns a value for --for without the digits that an estimate does not have.
+func RoundedUp(d time.Duration) string {
 	switch {
 	case d <= 90*time.Second:
 		return fmt.Sprintf("%.0fs", max(math.Ceil(d.Seconds()), 1))

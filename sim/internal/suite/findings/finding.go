@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -64,10 +65,7 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 	}
 	f.Race.NeedsError = r.Schedule.HasErrors()
 	f.Race.Alias = r.OtherIDs.Alias
-	if former := r.OtherIDs.Former; former != "" {
-		f.FormerIDs = append(f.FormerIDs, former)
-	}
-	f.FormerIDs = append(f.FormerIDs, r.OtherIDs.Superseded...)
+	f.FormerIDs = append(f.FormerIDs, r.Identity().AsReported().Former...)
 	f.Race.DecidedBy = r.DecidedBy
 	f.Race.Rule = string(r.Verdict.Rule)
 	if label := r.ClassText(); label != r.Class.Text() {
@@ -232,7 +230,7 @@ func positions(stack ...wire.StackLine) (all []string) {
 // Gist puts a text on one line of about limit characters. It cuts the middle, because Gomega prints what it has expected
 // after the value that it has found, and the specs of a container differ at their ends.
 func Gist(text string, limit int) string {
-	letters := []rune(strings.Join(strings.Fields(text), " "))
+	letters := []rune(strings.Join(strings.Fields(mask.Text(text)), " ")) // a part of a secret could not be found later
 	if len(letters) <= limit {
 		return string(letters)
 	}

@@ -102,30 +102,10 @@ func settle(r *finding.Report, known []finding.Known) {
 	r.Suite.Notes = withoutDisputedExcuses(r.Suite.Notes)
 	if known != nil {
 		r.Gone, r.Missed = nil, nil
-		followTests(r, known)
 		r.Compare(known)
 	}
 	if !isComplete(r) {
 		r.Gone, r.Missed = nil, nil
-	}
-}
-
-// followTests decides by the test of a baseline's entry which finding has had that entry's ID, now that another spec has gained
-// or lost an equal line: see races.OtherIDs.
-func followTests(r *finding.Report, known []finding.Known) {
-	for _, k := range known {
-		if k.Test == "" || !k.Covers(k.ID, r.Scenario) {
-			continue
-		}
-		for i := range r.Findings {
-			f := &r.Findings[i]
-			failsTest := f.Race.Test == k.Test || slices.Contains(f.Race.OtherTests, k.Test)
-			if !failsTest {
-				f.FormerIDs = slices.DeleteFunc(f.FormerIDs, func(id string) bool { return id == k.ID })
-			} else if k.ID == f.Race.Alias && !f.HasID(k.ID) {
-				f.FormerIDs = append(f.FormerIDs, k.ID)
-			}
-		}
 	}
 }
 
@@ -142,7 +122,8 @@ func withoutDisputedExcuses(notes []finding.Note) []finding.Note {
 
 // isComplete reports whether a search has looked everywhere, so that it may call a baseline entry gone.
 func isComplete(r *finding.Report) bool {
-	showsGap := func(n finding.Note) bool { return IsObjection(n) || n.Kind == NoteUnsettled } // a released shard may have let it pass
+	// A released shard may have let an unsettled failure pass, and the plan of a change has only some of the faults.
+	showsGap := func(n finding.Note) bool { return IsObjection(n) || n.Kind == NoteUnsettled || n.Kind == NoteBase }
 	isInDoubt := func(f finding.Finding) bool { return f.Doubt != "" }
 	reliesOnMemory := !r.IsRepeatable() && triedTrials(r.Suite) < PlannedTrials(r.Suite) // older code may have had the other trials
 	return !reliesOnMemory && r.Variant == allTests && r.Suite.Tests > 0 && r.Suite.Stuck == 0 &&

@@ -24,6 +24,8 @@ type Limits struct {
 	Budget, Shard, Shards int
 	// Probes adds the probes to the search.
 	Probes bool
+	// JudgesChange reports that the search runs the plan of a change, and so needs no other limit.
+	JudgesChange bool
 }
 
 // rounds returns how many rounds of the budget belong to the shard.
@@ -41,8 +43,11 @@ func (l *SuiteCollector) searchItem() verdict.Item {
 // PlanSearch states that the suite is going to be searched.
 func (l *SuiteCollector) PlanSearch() { l.planned.Plan(l.searchItem()) }
 
-// RecordSources records which code each suite of a shard has, so that merge can compare the shards.
-func RecordSources(all []*SuiteCollector) {
+// RecordShard records which shard the reports belong to, and which code each suite has, so that merge can compare the shards.
+func RecordShard(all []*SuiteCollector, limits Limits) {
+	if limits.Shards <= 1 {
+		return
+	}
 	digests := map[string]string{}
 	for _, l := range all {
 		dir := l.Built.Module.Dir
@@ -50,6 +55,8 @@ func RecordSources(all []*SuiteCollector) {
 			digests[dir] = source.Digest(dir)
 		}
 		l.report.Source = digests[dir]
+		l.report.Shards = []int{limits.Shard}
+		l.report.Of = limits.Shards
 	}
 }
 
@@ -67,7 +74,7 @@ func (l *SuiteCollector) noteGaps(found *races.SuiteReport) {
 	case slices.ContainsFunc(found.OutsideTests, func(f races.Failed) bool { return f.Reason == found.NoVerdict }):
 	case found.NoVerdict != "":
 		l.note(NoteNoVerdict, verdict.Unfinished, "%s", found.NoVerdict)
-	case found.Rounds == 0 && HasTrials(found):
+	case found.Rounds == 0 && HasTrials(found) && found.ChangePlan == nil:
 		l.note(NoteNoVerdict, verdict.Unfinished, "no schedule with faults has finished: select fewer tests, or allow more time")
 	case found.Rounds > 0 && found.Stuck >= found.Rounds:
 		l.note(NoteNoVerdict, verdict.Unfinished, "every schedule with faults got stuck: select fewer tests")
@@ -111,17 +118,21 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	l.planned.Set(l.searchItem(), verdict.Passed, "") // the notes say what is wrong with its result
 	l.addKubernetes(found.Kubernetes...)
 	r.Budget = cmp.Or(limits.Budget, found.Progress.EarlierRounds+found.Rounds, 1)
-	r.Shards = []int{max(limits.Shard, 1)}
-	r.Of = max(limits.Shards, 1)
-	lacksRounds := HasTrials(found) && found.Rounds < limits.rounds()
+	if limits.JudgesChange && r.Of > 1 { // merge compares the budgets, and each shard has its own number of rounds
+		r.Budget = max(limits.Budget, 1)
+	}
+	lacksRounds := HasTrials(found) && found.Rounds < limits.rounds() && !limits.JudgesChange
 	r.Interrupted = interrupted || lacksRounds
 	r.Suite.Searches = found.Progress.Searches
 	r.Suite.Covered = found.Progress.Covered
 	r.Suite.Current = found.Progress.Current
-	if r.IsRepeatable() {
+	if r.IsRepeatable() && !limits.JudgesChange {
 		limits.Budget = r.Budget
 	}
 	countSearch(r, found, commandFor(limits))
+	if found.ChangePlan != nil {
+		l.noteChangePlan(found, limits, interrupted)
+	}
 	l.noteGaps(found)
 	if needs := suite.DescribeNetworkNeeds(found.NeedingNetwork); needs != "" {
 		l.note(NoteNoVerdict, verdict.Unfinished, "%s", needs)

@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/memory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
@@ -82,9 +83,7 @@ func (s *BuiltSearch) openCollectors(ctx context.Context, built *launch.BuiltSes
 		return err
 	}
 	s.Collectors = all
-	if s.limits.Shards > 1 {
-		findings.RecordSources(all[:len(built.Suites)])
-	}
+	findings.RecordShard(all[:len(built.Suites)], s.limits)
 	if built.Gap != "" {
 		all[0].NoteGap(built.Gap)
 	}
@@ -94,9 +93,16 @@ func (s *BuiltSearch) openCollectors(ctx context.Context, built *launch.BuiltSes
 	return errors.Join(findings.ReplaySaved(ctx, all), findings.NoteOutsideSuites(built.Session, all, built.Total.Omissions))
 }
 
-// Run searches targets, which has an entry for each of s.Suites: that suite, a copy with narrower filters, or nil to leave it out.
-// The reports have the same positions.
-func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, changed []races.ChangedLines) ([]*races.SuiteReport, error) {
+// ChangePlans limit a search to the plans of a change.
+type ChangePlans struct {
+	Changes map[*suite.BuiltSuite]*races.Change
+	// Ledgers holds what earlier commands have tried of those plans. It may be nil.
+	Ledgers map[*suite.BuiltSuite]*memory.SearchMemory
+}
+
+// Run searches targets, which has an entry for each of s.Suites: that suite, or nil to leave it out. The reports have the same
+// positions. plans is nil for a search without a change.
+func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, plans *ChangePlans) ([]*races.SuiteReport, error) {
 	var positions []int
 	var chosen []*suite.BuiltSuite
 	for i, target := range targets {
@@ -111,7 +117,8 @@ func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, chan
 		return reports, nil
 	}
 	began := time.Now()
-	searched, err := searchFor(ctx, &s.options, s.limits, chosen, changed)
+	console.Say(s.options.Stderr, "searching "+render.Plural(len(chosen), "suite"))
+	searched, err := searchFor(ctx, &s.options, s.limits, chosen, plans)
 	s.took = time.Since(began)
 	if err == nil && ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
 		err = nothingToSearch(chosen)
@@ -120,6 +127,11 @@ func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, chan
 		reports[positions[i]] = r
 	}
 	return reports, err
+}
+
+// RunFurther searches some suites once more, with other limits and without a change. Its reports are not part of the outcome.
+func (s *BuiltSearch) RunFurther(ctx context.Context, suites []*suite.BuiltSuite, l findings.Limits) ([]*races.SuiteReport, error) {
+	return searchFor(ctx, &s.options, l, suites, nil)
 }
 
 // Conclude returns the outcome of the reports of Run.
@@ -181,8 +193,7 @@ func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (
 	return summary.OfSearch(out), nil
 }
 
-func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite, changed []races.ChangedLines) ([]*races.SuiteReport, error) {
-	console.Say(o.Stderr, "searching "+render.Plural(len(built), "suite"))
+func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite, plans *ChangePlans) ([]*races.SuiteReport, error) {
 	ctx, release := stop.WithOvertime(ctx, l.For)
 	defer release()
 	began := time.Now()
@@ -190,12 +201,17 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suit
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
-	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Changed: changed, Found: announce}
+	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Found: announce}
 	settings.KeepsFailures = o.Base != ""
 	if l.For > 0 {
 		settings.Deadline = began.Add(l.For)
 	}
-	if l.Budget == 0 && o.Base == "" { // what earlier searches have tried on other code must not wait in the search of a change
+	switch {
+	case plans != nil:
+		settings.Changes = plans.Changes
+		settings.Memories = plans.Ledgers
+		settings.Progress = newPlanProgress(o.Stderr, o.Jobs).note
+	case l.Budget == 0:
 		var save func()
 		settings.Memories, save = openMemories(o, built)
 		defer save()
@@ -207,17 +223,20 @@ func selectsTests(r *races.SuiteReport) bool {
 	if r.NoVerdict != "" || len(r.Races)+len(r.Broken)+len(r.Retried)+len(r.TooSlow) > 0 {
 		return true
 	}
-	hasPassingTests := findings.HasTrials(r) || r.Rounds+len(r.Unvaried) > 0
+	hasPassingTests := findings.HasTrials(r) || r.Rounds+len(r.Unvaried) > 0 || r.ChangePlan != nil
 	return hasPassingTests && !r.OnlyParents
 }
 
 // searchCommand returns the command for a search of all shards with other limits.
 func (o *Options) searchCommand(l findings.Limits) string {
-	limit := fmt.Sprint("--budget ", l.Budget)
-	if l.Budget == 0 {
-		limit = fmt.Sprint("--for ", l.For)
+	command := "vmreplay test "
+	switch {
+	case l.Budget > 0:
+		command += fmt.Sprintf("--budget %d ", l.Budget)
+	case l.For > 0:
+		command += fmt.Sprintf("--for %v ", l.For)
 	}
-	command := fmt.Sprintf("vmreplay test %s %s", limit, o.repeatFlags())
+	command += o.repeatFlags()
 	if o.Base != "" {
 		command += " --base " + shellword.Quote(o.Base)
 	}

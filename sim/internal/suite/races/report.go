@@ -79,6 +79,8 @@ type SuiteReport struct {
 	Trials map[KindName]TrialCount
 	// Progress is the zero value unless the search has had a memory.
 	Progress PlanProgress
+	// ChangePlan is nil unless the search has planned the faults of a change.
+	ChangePlan *ChangePlanProgress
 	// Yields says what each kind has cost and found. A process with several rounds counts for the kind of its first.
 	Yields map[KindName]KindYield
 	// Probes is what has become of the probes.
@@ -208,6 +210,15 @@ func (r *SuiteReport) AllTrials() (sum TrialCount) {
 		sum.Tried += count.Tried
 	}
 	return sum
+}
+
+// TimeOfRound returns the mean real time of a round, without the analyses of its failures, or 0 before the first round.
+func (r *SuiteReport) TimeOfRound() time.Duration {
+	var took time.Duration
+	for kind := range r.Trials {
+		took += r.Yields[kind].Took
+	}
+	return took / time.Duration(max(r.Rounds, 1))
 }
 
 // A StuckRound is a round in which the suite has neither passed nor failed, as when a fault makes a controller spin. A

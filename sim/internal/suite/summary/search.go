@@ -34,7 +34,7 @@ func (out *SearchText) Text() string {
 	var details []render.Section
 	for i := range s.Findings {
 		if f := &s.Findings[i]; f.Known && !layout.Verbose {
-			details = append(details, render.Section{Label: "known", Text: fmt.Sprintf("%s, %s: %s", f.ID, f.Class, render.TitleOf(f))})
+			details = append(details, render.Section{Label: "known", Text: describeKnown(f)})
 		} else {
 			b.WriteString("\n" + f.Render(layout))
 		}
@@ -53,6 +53,33 @@ func (out *SearchText) Text() string {
 		return b.String() + out.paragraph(slices.Concat(details, answer))
 	}
 	return b.String() + out.paragraph(details) + out.paragraph(answer)
+}
+
+// maxKnownTrigger is how many characters of its trigger the line of a known finding has.
+const maxKnownTrigger = 120
+
+// describeKnown gives a known finding one line. Its place and its trigger tell two races of one test apart.
+func describeKnown(f *render.Description) string {
+	text := fmt.Sprintf("%s, %s: %s", f.ID, f.Class, render.TitleOf(f))
+	if f.Source != nil {
+		text += fmt.Sprintf("; see %s:%d", f.Source.File, f.Source.Line)
+	}
+	if len(f.Trigger) > 0 {
+		text += "; trigger: " + findings.Gist(strings.Join(f.Trigger, ", "), maxKnownTrigger)
+	}
+	return text
+}
+
+// judgesChange reports whether the search has had a base.
+func (out *SearchText) judgesChange() bool { return out.notes(findings.NoteBase) != nil }
+
+// Extent returns the share of its plan that a search without a base has tried, or "". Such a search passes with any share, so
+// the share stands beside its verdict.
+func (out *SearchText) Extent() string {
+	if out.judgesChange() {
+		return ""
+	}
+	return out.Coverage().Tried()
 }
 
 // paragraph renders sections after an empty line, or returns "" if there are none.

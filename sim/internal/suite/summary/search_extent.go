@@ -98,6 +98,9 @@ func (out *SearchText) notTried() string {
 	if gaps == nil && out.notes(findings.NoteNoVerdict) != nil {
 		return `see "no verdict" above`
 	}
+	if out.judgesChange() {
+		gaps = append(gaps, "the faults outside the change's plan")
+	}
 	return cmp.Or(strings.Join(gaps, "; "), "nothing that was planned")
 }
 

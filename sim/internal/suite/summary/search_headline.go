@@ -74,7 +74,7 @@ func (out *SearchText) nothing() string {
 		return "no finding; see the advice above"
 	case out.notes(findings.NoteAdvice) != nil:
 		return "no replayed finding fails; see the advice above"
-	case !out.hasSearched() && out.notes(findings.NoteBase) != nil:
+	case !out.hasSearched() && out.judgesChange():
 		return "nothing was searched, because no test reaches the change"
 	case !out.hasSearched():
 		return "no replayed finding fails"

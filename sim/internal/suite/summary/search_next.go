@@ -72,6 +72,8 @@ func (out *SearchText) nextWithoutFinding() string {
 		return showCommand(&out.Summary.Findings[advice]) + "; if it is a bug, add --save to its replay"
 	case out.totals().shard != "":
 		return "write the result of each shard with --format json, and pass the files to vmreplay merge"
+	case out.judgesChange():
+		return "the change's plan is complete; to search the rest, run the command with --for, and without --base"
 	case out.hasNothingToVary():
 		return "search tests that make requests, start goroutines or read the clock"
 	case out.Coverage().IsPartial():

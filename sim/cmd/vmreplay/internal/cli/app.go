@@ -35,6 +35,8 @@ type App struct {
 	relayed *verdict.Code
 	// IsPlainTest reports that the record is that of vmreplay test without a search.
 	IsPlainTest bool
+	// Extent, if set, is the share of its plan that a search has tried, such as "40% of the planned faults".
+	Extent string
 	// Published is nil until the report files are written.
 	Published *publication
 

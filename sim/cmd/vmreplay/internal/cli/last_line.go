@@ -20,6 +20,9 @@ func (a *App) sayVerdict(c *cobra.Command) {
 	if line == "" {
 		return
 	}
+	if a.Extent != "" && a.Record.Passed() {
+		line += " with " + a.Extent
+	}
 	if shard := c.Flags().Lookup("shard"); shard != nil && shard.Changed && a.Record.Passed() {
 		line += " in this shard; vmreplay merge has the verdict of all"
 	}

@@ -1,7 +1,6 @@
 package suitetest
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -169,12 +168,13 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c := storeRepository(t)
 		write(t, c.module(), map[string]string{"unit/unit_test.go": "package unit\n"})
 		c.edit("store/store.go", "go s.add(name)", "// moved\n\tgo s.add(name + name)")
-		c.gate(exitOK, `^known \w+, .*TestLater`, `^done 0 new findings, 1 known`, `1 of the 2 tests of ./store: 0 new or edited, and 1 more`, `1 package of ordinary tests`)
+		c.gate(exitOK, `^known \w+, .*TestLater`, `store/store\w*.go:\d+; trigger:`, `^done 0 new findings, 1 known`,
+			`all faults of 2 tests, because the change edits \(\*Store\).Later`, `1 package of ordinary tests`)
 	})
 	t.Run("a new race", func(t *testing.T) {
 		c := storeRepository(t)
 		c.edit("store/store.go", soundNow, racyNow)
-		first := c.gate(exitFailed, `^1\. "TestNow" fails`, `it is new: on main`, `^done 1 new finding, 0 known`)
+		first := c.gate(exitFailed, `^1\. "TestNow" fails`, `it is new: on main`, `passes the change at store/store.go:\d+`, `^done 1 new finding, 1 known`)
 		if second := c.gate(exitFailed); second != first {
 			t.Errorf("two searches differ:\n%s%s", first, second)
 		}
@@ -191,12 +191,12 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c := storeRepository(t)
 		const again = "func TestAgain(t *testing.T) {\n\tvar s Store\n\ts.Later(\"db\")\n\tif s.Count() < 1 {\n\t\tt.Error(\"empty\")\n\t}\n}\n\n"
 		c.edit("store/store_test.go", "func TestNow", again+"func TestNow")
-		c.gate(exitFailed, `^1\. "TestAgain" fails`, `1 of the 3 tests of ./store: 1 new or edited`)
+		c.gate(exitFailed, `^1\. "TestAgain" fails`, `all faults of 2 tests that the change adds or edits`)
 	})
 	t.Run("an edited test with an old race", func(t *testing.T) {
 		c := storeRepository(t)
 		c.edit("store/store_test.go", `s.Now("web")`, `s.Later("web")`)
-		c.edit("store/store.go", "go s.add(name)", "go s.add(name + name)") // the search then has TestLater too
+		c.edit("store/store.go", "go s.add(name)", "go s.add(name + name)")
 		c.gate(exitFailed, `^1\. "TestNow" fails`, `^done 1 new finding`)
 	})
 	t.Run("a new race at the assertion of an old one", func(t *testing.T) {
@@ -258,8 +258,8 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 	t.Run("bad input", func(t *testing.T) {
 		c := storeRepository(t)
 		vmreplayTest(t, c.module(), "--budget=1", "--base=mian").expect(exitBadInput, `--base: expected a git revision, found "mian"`)
-		vmreplayTest(t, c.module(), "--base=main").expect(exitBadInput, `--base: expected a search`)
-		vmreplayTest(t, c.module(), "--for=1m", "--base=main", "--shard=1/2").expect(exitBadInput, `--shard: --base searches only a part`)
+		vmreplayTest(t, c.module(), "--base=").expect(exitBadInput, `--base: expected a git revision such as main`)
+		vmreplayTest(t, c.module(), "--base=main", "--baseline=known.yaml", "--update-baseline").expect(exitBadInput, `--update-baseline: --base tries only a part`)
 		vmreplayTest(t, t.TempDir(), "--for=1m", "--base=main").expect(exitBadInput, `--base: .*expected a folder in a git repository`)
 	})
 }
@@ -270,18 +270,12 @@ func TestANewSpecThatExposesAnOldRace(t *testing.T) {
 	}
 	const specs = "accounts/accounts_test.go"
 	for spec, code := range map[string]int{"publishes its region": exitOK, "gets the pull secret of its registry": exitFailed} {
-		c := gatedRepository{t, t.TempDir()}
-		if err := os.CopyFS(filepath.Join(c.module(), "accounts"), os.DirFS(filepath.Join(suiteFixture, "testdata/races"))); err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range []string{"go.mod", "go.sum"} {
-			write(t, c.module(), map[string]string{name: contentOf(t, filepath.Join(suiteFixture, name))})
-		}
+		c := packageRepository(t, "accounts", filepath.Join(suiteFixture, "testdata/races"))
 		whole := contentOf(t, filepath.Join(c.module(), specs))
 		c.edit(specs, regexp.MustCompile(`(?s)\tIt\("`+spec+`".*?\n\t}\)\n`).FindString(whole), "")
-		c.git("init", "--initial-branch=main")
 		c.commit()
 		write(t, c.module(), map[string]string{specs: whole})
-		c.gate(code, `1 of the 6 tests`, `the change's test exposes an old race`)
+		reason := map[int]string{exitOK: `the change's test exposes an old race`, exitFailed: `it is new`}[code]
+		c.gate(code, `all faults of [12] tests? that the change adds`, reason)
 	}
 }

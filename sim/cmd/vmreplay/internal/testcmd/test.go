@@ -43,9 +43,9 @@ stalls and orders that make them fail, and runs no other package. If the package
 suite, it simulates them. Every run also replays the findings that --save has kept.
 See docs/guides/test.md.
 
-With --base, the search judges a change: it takes the tests that the change edits or that run
-changed code, and fails only for a finding that the base does not have. It may skip the suites
-that the change does not reach, with their saved findings.
+With --base, the search judges a change: it tries the faults that can meet the change, ends,
+and fails only for a finding that the base does not have. If --for or --budget ends it earlier,
+there is no verdict. It skips the suites that the change does not reach, with their saved findings.
 
 With --shard and --out, it runs one part of the packages, for one job of a CI matrix.
 vmreplay merge gives the verdict of all parts. See docs/guides/ci.md.
@@ -59,7 +59,7 @@ interrupted or needs a longer search, or because a saved finding has tested noth
   vmreplay test -- make test
   vmreplay test --shard 2/4 --out shards ./...
   vmreplay test --for 1m ./internal/controller
-  vmreplay test --for 2m --base main ./...
+  vmreplay test --base main ./...
   vmreplay test --for 1m -race ./pkg/queue
   vmreplay test --replay 3f2a9c1e --save`,
 		DisableFlagParsing: true, // most flags are those of go test

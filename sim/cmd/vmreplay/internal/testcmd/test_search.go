@@ -47,9 +47,9 @@ type suiteFlags struct {
 
 func addSuiteFlags(a *cli.App, c *cobra.Command, s *suiteFlags) {
 	f := c.Flags()
-	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer; without --budget and --base, it continues the earlier searches")
+	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer; without --budget, it continues the earlier searches")
 	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many schedules for each suite; a schedule runs each selected test once")
-	f.StringVar(&s.base, "base", "", "search only the tests that reach the change since this git `revision`, and fail only for a finding that the revision does not have")
+	f.StringVar(&s.base, "base", "", "try the faults that can meet the change since this git `revision`, and fail only for a finding that the revision does not have")
 	f.BoolVar(&s.limits.Probes, "probes", false, "add probes to a search, which look for missing watches and stuck deletions; their findings are advice")
 	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
 	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a search, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
@@ -75,7 +75,7 @@ func addSuiteFlags(a *cli.App, c *cobra.Command, s *suiteFlags) {
 	a.ReportFlag(c)
 }
 
-func (s *suiteFlags) searches() bool { return s.limits.For > 0 || s.limits.Budget > 0 }
+func (s *suiteFlags) searches() bool { return s.limits.For > 0 || s.limits.Budget > 0 || s.base != "" }
 
 // check rejects bad values, and flags that would have no effect.
 func (s *suiteFlags) check(f *pflag.FlagSet) error {
@@ -93,9 +93,10 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline", "base")
 	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "divide", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
-	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes", "base")
+	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes")
 	reject(s.base == "", "expected a git revision such as main, found nothing", "base")
-	reject(s.base != "", "--base searches only a part of the tests: leave out one of the two flags", "shard", "update-baseline")
+	reject(s.base != "", "--base tries only a part of the faults: leave out one of the two flags", "update-baseline")
+	s.limits.JudgesChange = s.base != ""
 	if err == nil && f.Changed("shard") && s.searches() {
 		s.limits.Shard, s.limits.Shards, err = cli.ParseShard(s.shard)
 		reject(s.limits.Budget < s.limits.Shards && s.limits.Budget > 0, fmt.Sprintf("expected a schedule for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
@@ -208,5 +209,6 @@ func PublishSuites(a *cli.App, s *explore.Session, out *summary.SearchText, form
 			return err
 		}
 	}
+	a.Extent = out.Extent()
 	return a.PublishSearch(s, &out.SessionResult, out.Verdict, interrupted, write)
 }

@@ -71,13 +71,18 @@ func (m *SearchMemory) Forget(keys []planning.TrialKey) {
 	}
 }
 
+// HasTriedWithCode reports whether a search of the present code has run a trial.
+func (m *SearchMemory) HasTriedWithCode(key planning.TrialKey) bool {
+	return m.Tried[key] > m.SearchesBeforeCode
+}
+
 // CountTried returns how many of some trials any search has run, and how many of those have had the present code.
 func (m *SearchMemory) CountTried(keys []planning.TrialKey) (ever, withCode int) {
 	for _, key := range keys {
 		if m.Tried[key] > 0 {
 			ever++
 		}
-		if m.Tried[key] > m.SearchesBeforeCode {
+		if m.HasTriedWithCode(key) {
 			withCode++
 		}
 	}

@@ -3,6 +3,7 @@ package memory
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/search/tried"
@@ -39,7 +40,16 @@ func nameOf(s *suite.BuiltSuite) string {
 
 // Open reads the memory of a suite from its folder in root, which need not exist. version is that of vmreplay.
 func Open(root string, s *suite.BuiltSuite, version string) *Store {
-	name := nameOf(s)
+	return open(root, nameOf(s), s, version)
+}
+
+// OpenPlan reads which trials of a change's unfinished plan have run, in one shard. A verdict relies on that record, so version
+// must cover all that decides a run apart from the binary and its variables, such as the flags and the changed data files.
+func OpenPlan(root string, s *suite.BuiltSuite, version string, shard int) *Store {
+	return open(root, fmt.Sprint(nameOf(s), " change ", shard), s, version)
+}
+
+func open(root, name string, s *suite.BuiltSuite, version string) *Store {
 	st := &Store{Memory: New(s, version), suite: name, folder: tried.FolderOf(root, name)}
 	st.Discarded = st.folder.Read(st.include)
 	return st
@@ -94,3 +104,6 @@ func (st *Store) Save() error {
 	}
 	return st.folder.Replace(text)
 }
+
+// Remove deletes the stored memory.
+func (st *Store) Remove() error { return os.RemoveAll(st.folder.Dir) }

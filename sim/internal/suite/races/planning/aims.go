@@ -18,6 +18,8 @@ type Aim struct {
 	key TrialKey
 	// nearness is the Nearness of those lines.
 	nearness int
+	// meetsChange reports that one of the operations has a changed function, or a caller of one, on its stack.
+	meetsChange bool
 }
 
 // reachOfChange is how many lines from a change a line may be to count as near. It is about the length of a function.

@@ -115,6 +115,8 @@ type SearchedSuite struct {
 	MayFailWrites bool
 	// Changed holds the lines of the change that the search judges, if any. The trials near them go first.
 	Changed []races.ChangedLines
+	// Scope is nil unless the plan holds only the trials that can meet that change.
+	Scope *ChangeScope
 	// FirstDraw is not 0 in a shard whose rounds have the same numbers as those of the other shards.
 	FirstDraw uint64
 

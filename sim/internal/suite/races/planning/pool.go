@@ -28,11 +28,11 @@ type keyTaker[T any] interface {
 }
 
 // Choose moves the spare trials that cover all aims into the plan, and returns their keys.
-func Choose[T KeyedTrial, P keyTaker[T]](pools []PricedPool[T], aimsOf func(T) []Aim) (plan []TrialKey) {
+func Choose[T KeyedTrial, P keyTaker[T]](pools []PricedPool[T], aimsOf func(test string, trial T) []Aim) (plan []TrialKey) {
 	var candidates []aimedTrial
 	for _, pool := range pools {
 		for _, t := range pool.Spare {
-			candidates = append(candidates, aimedTrial{Test: pool.Test, Cost: pool.Cost, Aims: aimsOf(t)})
+			candidates = append(candidates, aimedTrial{Test: pool.Test, Cost: pool.Cost, Aims: aimsOf(pool.Test, t)})
 		}
 	}
 	keys := cover(candidates)

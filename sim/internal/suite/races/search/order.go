@@ -19,6 +19,9 @@ const openingRounds = 6
 
 // kindOfRound returns the kind of the round with a number.
 func (all *rounds) kindOfRound(number int) races.KindName {
+	if all.onlyTrials {
+		return all.kindWithTrials()
+	}
 	if all.hasOneTest && number%planning.ChanceInterval != 0 {
 		kind, hasBroadTrials := all.kindWithBroadTrials(number)
 		if hasBroadTrials {
@@ -26,6 +29,24 @@ func (all *rounds) kindOfRound(number int) races.KindName {
 		}
 	}
 	return all.kindInCycle(number)
+}
+
+// kindWithTrials begins with the broad trials of requests, and then lets the kinds that have trials take turns. After the last
+// trial, it returns the kind that fills rounds with random faults.
+func (all *rounds) kindWithTrials() races.KindName {
+	candidates := all.kindsThat(planning.Planner.HasTrials)
+	if len(candidates) == 0 || all.isOpening() {
+		return kinds.Usual
+	}
+	return all.leastDealt(candidates)
+}
+
+func (all *rounds) isOpening() bool {
+	return all.dealt <= requestRounds && all.requests.HasBroadTrials()
+}
+
+func (all *rounds) leastDealt(candidates []races.KindName) races.KindName {
+	return slices.MinFunc(candidates, func(a, b races.KindName) int { return all.dealtOf[a] - all.dealtOf[b] })
 }
 
 // kindWithBroadTrials gives every other round to requests, and lets the remaining kinds take turns. Whoever selects one test
@@ -39,7 +60,7 @@ func (all *rounds) kindWithBroadTrials(number int) (_ races.KindName, ok bool) {
 	if len(others) == 0 {
 		return "", false
 	}
-	return slices.MinFunc(others, func(a, b races.KindName) int { return all.dealtOf[a] - all.dealtOf[b] }), true
+	return all.leastDealt(others), true
 }
 
 // kindsThat returns the kinds whose planners match, apart from some, in the order of kinds.All.
@@ -68,8 +89,7 @@ func (all *rounds) phase() (_ kinds.SearchPhase, cycle int) {
 func (all *rounds) kindInCycle(number int) races.KindName {
 	phase, cycle := all.phase()
 	position := number % cycle
-	isOpening := all.dealt <= requestRounds && all.requests.HasBroadTrials()
-	if isOpening || position == 0 {
+	if all.isOpening() || position == 0 {
 		return kinds.Usual
 	}
 	candidates := all.kindsThat(canFillRound)

@@ -13,8 +13,11 @@ type searchPlan struct{ search *suiteSearch }
 func (p searchPlan) addTest(test *suite.TestRun, r *suite.SuiteResult) (hasFaults bool) {
 	s := p.search
 	for name, planner := range s.rounds.planners {
+		if _, hasAims := planner.(planning.AimingPlanner); !hasAims && s.rounds.InvolvementOf(test.Name) == planning.Unrelated {
+			continue // such a kind gives a fault to only a few tests, which must be those of the change
+		}
 		trials, canVary := planner.Add(test, r)
-		p.addTrials(name, trials)
+		p.addTrials(name, s.rounds.PlannedKeys(test.Name, trials))
 		if s.variedBy[name] == nil {
 			s.variedBy[name] = map[string]bool{}
 		}
@@ -41,6 +44,18 @@ func (p searchPlan) addTrials(kind races.KindName, trials []planning.TrialKey) {
 	if s.recall != nil {
 		s.recall.plan(trials)
 	}
+	if s.plan != nil {
+		for _, key := range trials {
+			s.plan.isPlanned[key] = true
+		}
+	}
+}
+
+// count enters a number of trials of one kind as tried.
+func (p searchPlan) count(kind races.KindName, tried int) {
+	count := p.search.Trials[kind]
+	count.Tried += tried
+	p.search.Trials[kind] = count
 }
 
 // countTrials counts the trials that a test has had in r, the run of a round. It leaves only the others in the round.
@@ -50,9 +65,10 @@ func (p searchPlan) countTrials(of planning.SearchRound, test *suite.TestRun, r 
 	if tried == nil {
 		return
 	}
-	count := s.Trials[of.Kind]
-	count.Tried += len(tried)
-	s.Trials[of.Kind] = count
+	p.count(of.Kind, len(tried))
+	if s.plan != nil {
+		s.plan.noteTried(tried)
+	}
 	if s.recall != nil {
 		s.recall.noteTrials(tried, test, r)
 	}
@@ -61,12 +77,13 @@ func (p searchPlan) countTrials(of planning.SearchRound, test *suite.TestRun, r 
 // dismissTrials counts the trials of a round as tried, because no other round could do more with them.
 func (p searchPlan) dismissTrials(of planning.SearchRound, r *suite.SuiteResult) {
 	s := p.search
-	count := s.Trials[of.Kind]
 	for _, keys := range of.Covers {
-		count.Tried += len(keys)
+		p.count(of.Kind, len(keys))
+		if s.plan != nil {
+			s.plan.noteTried(keys)
+		}
 		if s.recall != nil && r.HasVerdict() {
 			s.recall.memory.MarkTried(keys)
 		}
 	}
-	s.Trials[of.Kind] = count
 }

@@ -67,10 +67,14 @@ func (p *repeater) batchesOfTurn(yield func(batch) bool) {
 	isCheckDue := func() bool {
 		return s.rounds.requests.IsShortlistDue(s.rounds.position()) || p.isCheckDue(s.rounds.dealt) || s.areSequelsDue()
 	}
-	for processes := 0; processes < s.roundsPerTurn && s.hasBudget() && !isCheckDue(); {
+	for processes := 0; processes < s.roundsPerTurn && s.hasRoundsLeft() && !isCheckDue(); {
 		r := s.rounds.next()
 		r = p.withRivals(r)
-		if s.options.dividesRounds() && (r.Number-1)%s.options.Shards != s.options.Shard-1 {
+		isDue := s.options.isOwn(r)
+		if s.plan != nil {
+			isDue = s.plan.take(&r, isDue)
+		}
+		if !isDue {
 			continue
 		}
 		for _, due := range collector.add(r) {

@@ -37,6 +37,8 @@ type rounds struct {
 	company func(number int) []string
 	// tests names the only tests that run, or is nil.
 	tests []string
+	// onlyTrials reports that a kind of fault gets rounds only as long as it has trials, as in the plan of a change.
+	onlyTrials bool
 	// sharesProcesses reports that most rounds run in batches, and so cost a fraction of the others.
 	sharesProcesses bool
 }

@@ -36,15 +36,26 @@ type Options struct {
 	Probes bool
 	// Goal, if set, replaces the filters of the suite.
 	Goal *races.ReportedFailure
-	// Changed holds the lines that the user's change has added or edited, if the search judges a change.
-	Changed []races.ChangedLines
+	// Changes, if not nil, has an entry for each suite. The search then runs the plan of that change, and ends. Its Memories say
+	// only which trials earlier commands have run for the same change, and its shards divide the rounds.
+	Changes map[*suite.BuiltSuite]*races.Change
+	// Progress, if set, is called when a change's plan is made, and after each of its rounds.
+	Progress func(*suite.BuiltSuite, PlanStatus)
 	// KeepsFailures fills races.SuiteReport.Failures.
 	KeepsFailures bool
 	// Found, if set, is called for each new race.
 	Found func(*suite.BuiltSuite, *races.Race)
 }
 
-func (o Options) dividesRounds() bool { return o.Shards > 0 && o.Memories == nil }
+func (o Options) dividesRounds() bool {
+	dividesTrials := o.Memories != nil && o.Changes == nil
+	return o.Shards > 0 && !dividesTrials
+}
+
+// isOwn reports whether a round belongs to the shard.
+func (o Options) isOwn(r planning.SearchRound) bool {
+	return !o.dividesRounds() || (r.Number-1)%o.Shards == o.Shard-1
+}
 
 // Run searches suites side by side, and returns a report for each. ctx carries the stages of package stop.
 func Run(ctx context.Context, suites []*suite.BuiltSuite, o Options) ([]*races.SuiteReport, error) {
@@ -52,7 +63,8 @@ func Run(ctx context.Context, suites []*suite.BuiltSuite, o Options) ([]*races.S
 	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
 		for _, s := range suites {
 			one := newSearch(s, o)
-			if m := o.Memories[s]; m != nil {
+			one.plan = newChangePlan(one)
+			if m := o.Memories[s]; m != nil && one.plan == nil {
 				one.recall = newRecall(one, m)
 			}
 			searches = append(searches, one)
@@ -102,6 +114,8 @@ type suiteSearch struct {
 	missing capability.MissingSet
 	// recall is nil in a search without a memory.
 	recall *recall
+	// plan is nil in a search without a change.
+	plan *changePlan
 	backlog
 }
 
@@ -115,7 +129,8 @@ func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
 		runner:        analysis.NewRunner(s, o.Run),
 		roundsPerTurn: math.MaxInt,
 		isUnvaried:    map[string]bool{},
-		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, Module: s.Module, MayFailWrites: o.Goal == nil, Changed: o.Changed}),
+		isInReference: map[string]bool{},
+		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, Module: s.Module, MayFailWrites: o.Goal == nil}),
 		backlog:       backlog{analysed: map[string]int{}, explained: map[string]*races.Race{}, finished: map[failureSort]int{}},
 	}
 }
@@ -127,7 +142,7 @@ func (s *suiteSearch) explore(t *loop.T) {
 	if !canSearch {
 		return
 	}
-	for !t.Stopped() && s.hasBudget() {
+	for !t.Stopped() && s.hasRoundsLeft() {
 		t.Reorder(loop.SuiteRound.InTurn(s.cost))
 		if s.rounds.requests.IsShortlistDue(s.rounds.position()) {
 			s.rounds.requests.CheckShortlist(t, s.runner)
@@ -150,12 +165,19 @@ func (s *suiteSearch) explore(t *loop.T) {
 		for _, result := range t.Each(cases) {
 			s.repeater.examine(t, asked[0], result)
 			asked = asked[1:]
+			if s.plan != nil {
+				s.plan.announce()
+			}
 			s.awaitAnalysts(t)
 		}
 	}
 }
 
-func (s *suiteSearch) hasBudget() bool {
+// hasRoundsLeft reports whether the search may deal another round.
+func (s *suiteSearch) hasRoundsLeft() bool {
+	if s.plan != nil && s.plan.isDealt() {
+		return false
+	}
 	return s.options.Budget == 0 || s.rounds.dealt < s.options.Budget
 }
 
@@ -192,7 +214,11 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		denyVerdict(s, "%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
 	}
 	denyDoubtedPasses(s, r)
-	s.chooseTests(r)
+	surveyed := r
+	if s.plan != nil {
+		surveyed = s.plan.narrow(t, r)
+	}
+	s.chooseTests(surveyed)
 	s.fileDataRaces(t, s.referenceRound(), r)
 	failsOutsideTests := r.ExitCode != 0 && len(s.Broken) == 0
 	if r.Ending != suite.Finished || failsOutsideTests {
@@ -207,13 +233,16 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		s.NoVerdict = fmt.Sprintf("the run without faults has ended before %q started: check that TestMain calls m.Run", missing[0].Name)
 		return false
 	}
-	s.repeater = newRepeater(s, r)
+	s.repeater = newRepeater(s, surveyed)
 	spawnPredecessors(t, s, r)
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
 		spawnSlowSearch(t, s, r)
 		s.rounds.company = earlierSpecsFor(g, r.Order, s.Suite.Seed)
 		return s.rounds.IsSearched(g.TestName())
+	}
+	if s.plan != nil {
+		s.plan.begin()
 	}
 	checkUnits(t, s)
 	if s.recall != nil {
@@ -257,7 +286,6 @@ func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
 	tests := runquery.TreeOf(r)
 	hasSubtests := map[string]bool{}
-	s.isInReference = map[string]bool{}
 	for _, test := range r.Tests {
 		s.isInReference[test.Name] = true
 		for _, parent := range test.Parents {
@@ -305,6 +333,9 @@ func dependsOnChance(test *suite.TestRun) bool {
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.SuiteResult) {
+	if s.plan != nil && len(of.Covers) == 0 {
+		s.plan.noteTried(keysOfRound(of))
+	}
 	if hasBlockedSetUp(of, r) {
 		s.fileDataRaces(t, of, r)
 		searchPlan{s}.dismissTrials(of, r)
@@ -382,6 +413,9 @@ func (s *suiteSearch) conclude() *races.SuiteReport {
 	}
 	if s.recall != nil {
 		s.recall.conclude()
+	}
+	if s.plan != nil {
+		s.plan.conclude()
 	}
 	s.Suite = s.given
 	return &s.SuiteReport

@@ -32,7 +32,8 @@ func (s *survey) ownAim(name string) []planning.Aim {
 // lineAims returns the aim of giving each of some operations a fault, whatever follows it.
 func (s *survey) lineAims(relation string, operations ...*predicted) (aims []planning.Aim) {
 	for _, o := range operations {
-		aims = append(aims, s.searched.AimAt(o.Point.Name()+" "+relation, linesOf(o.writer)))
+		aim := s.searched.AimAt(o.Point.Name()+" "+relation, linesOf(o.writer))
+		aims = append(aims, s.searched.Through(aim, o.writer.Stack))
 	}
 	return aims
 }
@@ -50,7 +51,8 @@ func (s *survey) pairAims(relation string, operations []*predicted, m runquery.O
 	for _, o := range operations {
 		for _, later := range runquery.Filter(o.overtakers, m) {
 			pair := o.Point.Name() + " " + relation + " after " + o.situation + " against " + later.Point.Action()
-			aims = append(aims, s.searched.AimAt(pair, linesOf(o.writer), linesOf(later)))
+			aim := s.searched.AimAt(pair, linesOf(o.writer), linesOf(later))
+			aims = append(aims, s.searched.Through(aim, o.writer.Stack, later.Stack))
 		}
 	}
 	return aims

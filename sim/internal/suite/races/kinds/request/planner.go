@@ -51,7 +51,9 @@ func (p *RequestPlanner) ChooseTrials() []planning.TrialKey {
 	for _, test := range p.added {
 		pools = append(pools, planning.PricedPool[trial]{TrialPool: &test.TrialPool, Test: test.test, Cost: testOverhead + len(test.operations)})
 	}
-	return planning.Choose(pools, func(t trial) []planning.Aim { return t.aims })
+	return planning.Choose(pools, func(test string, t trial) []planning.Aim {
+		return p.searched.PlannedAims(test, t.aims, t.rank == rankBroad)
+	})
 }
 
 // Offer implements planning.Planner. Another search has covered the places of the trials that are held back. A shortlist

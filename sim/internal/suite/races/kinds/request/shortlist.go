@@ -43,6 +43,7 @@ func (p *RequestPlanner) AllowShortlists(reference *suite.SuiteResult) {
 	}
 	cost := loop.CostOf(loop.SuiteStart, total)
 	p.shortlist = shortlist{units: planning.UnitsOf(reference, operationsOf), wholeCost: cost, checkedCost: cost}
+	p.searched.Scope.JoinNeighbours(p.shortlist.units)
 }
 
 // restart returns to all tests.

@@ -16,8 +16,8 @@ type objectConflict struct {
 	// place names the lines of both writes, and gap is the time between the two requests.
 	place string
 	gap   time.Duration
-	// lines are those of both writes.
-	lines [][]wire.StackLine
+	// lines are those by which an aim knows both writes, and stacks are their whole stacks.
+	lines, stacks [][]wire.StackLine
 	// isOfTest reports that the second write is the test's.
 	isOfTest bool
 }
@@ -39,7 +39,8 @@ func objectConflictsOf(all []*suite.Operation) (conflicts []objectConflict) {
 			conflicts = append(conflicts, objectConflict{
 				first: previous.Point, second: o.Point, isOfTest: o.ByTest(),
 				place: runquery.LineOf(previous) + " against " + runquery.LineOf(o), gap: o.Raised - previous.Raised,
-				lines: [][]wire.StackLine{linesOf(previous), linesOf(o)},
+				lines:  [][]wire.StackLine{linesOf(previous), linesOf(o)},
+				stacks: [][]wire.StackLine{previous.Stack, o.Stack},
 			})
 		}
 	}
@@ -54,7 +55,8 @@ func (s *survey) reverseWrites(all *trialList) {
 		if delay+s.Short > s.Allowance {
 			continue
 		}
-		aims := []planning.Aim{s.searched.AimAt(c.first.Name()+" is overtaken by "+c.second.Name(), c.lines...)}
+		aim := s.searched.AimAt(c.first.Name()+" is overtaken by "+c.second.Name(), c.lines...)
+		aims := []planning.Aim{s.searched.Through(aim, c.stacks...)}
 		held := runquery.Late(runquery.At(c.first), delay)
 		if !c.isOfTest {
 			all.add(trial{place: c.place, rank: rankPlace, aims: aims}, held)

@@ -66,7 +66,20 @@ func (p *stallPlanner) ChooseTrials() []planning.TrialKey {
 		}
 		pools = append(pools, planning.PricedPool[stallTrial]{TrialPool: &p.surveys[test.Name].TrialPool, Test: test.Name, Cost: cost})
 	}
-	return planning.Choose(pools, func(t stallTrial) []planning.Aim { return t.plannedAims(p.searched) })
+	return planning.Choose(pools, p.aimsInPlan)
+}
+
+// aimsInPlan returns the aims of a test's trial that the plan has to cover. A change that removes a wait or a lock lets lines race
+// that are far from the change, so a test that runs the change has all its stalls.
+func (p *stallPlanner) aimsInPlan(test string, t stallTrial) []planning.Aim {
+	aims := t.plannedAims(p.searched)
+	involvement := p.searched.InvolvementOf(test)
+	isBroad := t.rank == rankOwnPair || t.IsInSetUp()
+	isBroadOfExposedTest := isBroad && involvement == planning.Exposed
+	if isBroadOfExposedTest || involvement == planning.RunsChange {
+		return aims
+	}
+	return p.searched.PlannedAims(test, aims, false)
 }
 
 // Offer implements planning.Planner. Another search has covered the aims of the trials that are held back.
