@@ -21,7 +21,7 @@ allow_commits() {
 }
 
 @test "the README's examples, and the targets that it tells to make" {
-  run_page README.md 'make run' '$ vmreplay test --for 2m --base' # the test of docs/guides/ci.md has that change
+  run_page README.md 'make run' '$ vmreplay test --base' # the test of docs/guides/ci.md has that change
 
   cd "$checkout"
   page_block README.md 'make run' | sed 's/^make run/make --dry-run run/' >"$BATS_TEST_TMPDIR/block.sh"
@@ -59,6 +59,7 @@ END
 
 @test "docs/start/test.md" {
   allow_commits
+  add_flags 'vmreplay init --suites' --no-run # the tests of init run the suites
   run_page docs/start/test.md
   assert [ -s race.html ]
   assert [ -s .github/workflows/vmreplay.yaml ]
@@ -131,11 +132,11 @@ END
 
 @test "docs/guides/ci.md: setting up, and the README's gate with a smaller search" {
   allow_commits
-  add_flags 'vmreplay test --for 2m' --budget 30 -ginkgo.focus=deleted
+  add_flags 'vmreplay init --suites' --no-run # the tests of init run the suites
+  add_flags 'vmreplay test --base' -ginkgo.focus=deleted
   run_part docs/guides/ci.md '' 'The baseline'
-  assert_shown "$(page_block README.md '$ vmreplay test --for 2m --base' | tail -n +2)"
-  assert grep -qx ' *vmreplay test --suites --strict -tags made ./...' .github/workflows/vmreplay.yaml
-  assert grep -qx ' *"PASS_HOLDER": "make"' .github/workflows/vmreplay.yaml
+  assert_shown "$(page_block README.md '$ vmreplay test --base' | tail -n +2)"
+  assert grep -qx ' *vmreplay test --suites --strict -- make test' .github/workflows/vmreplay.yaml
 }
 
 # In make test: tutorial.bats has init, the check, the reports and the action; grouping.bats has --update-baseline.
