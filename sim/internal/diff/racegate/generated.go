@@ -8,7 +8,9 @@ import (
 	"go/token"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
@@ -85,7 +87,7 @@ func markersIn(comment string) (markers []string) {
 	return markers
 }
 
-// serializedTypes returns a file's structs whose fields have tags. If there is one, it adds the types that are no structs, because
+// serializedTypes returns a file's structs whose fields have JSON tags. If there is one, it adds the types that are no structs, because
 // those fields may have them.
 func serializedTypes(file *ast.File) []*ast.TypeSpec {
 	var tagged, others []*ast.TypeSpec
@@ -94,7 +96,7 @@ func serializedTypes(file *ast.File) []*ast.TypeSpec {
 			structure, isStruct := spec.Type.(*ast.StructType)
 			if !isStruct {
 				others = append(others, spec)
-			} else if slices.ContainsFunc(structure.Fields.List, func(f *ast.Field) bool { return f.Tag != nil }) {
+			} else if slices.ContainsFunc(structure.Fields.List, hasJSONTag) {
 				tagged = append(tagged, spec)
 			}
 		}
@@ -103,6 +105,16 @@ func serializedTypes(file *ast.File) []*ast.TypeSpec {
 		return nil
 	}
 	return append(tagged, others...)
+}
+
+// hasJSONTag reports whether a field may be part of a Kubernetes object. Other tags, such as env, serve no generator of schemas.
+func hasJSONTag(f *ast.Field) bool {
+	if f.Tag == nil {
+		return false
+	}
+	tag, _ := strconv.Unquote(f.Tag.Value) // the file has parsed
+	_, hasTag := reflect.StructTag(tag).Lookup("json")
+	return hasTag
 }
 
 // ignoredInBuild returns the files that git ignores, and that the packages in some folders compile or embed.

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // maxPassedLines is how many changed places a finding names.
@@ -36,7 +37,7 @@ func (g *gate) nameChangedLines(ctx context.Context, s *gatedSuite) {
 		if passed := g.passedLines(ctx, counted.suite, race, s.functions); passed != "" {
 			clauses = append(clauses, "the failing run passes the change at "+passed)
 		}
-		if s.sharedInput != "" {
+		if slices.Contains(g.change.files, userfile.RealPath(s.sharedInput)) { // an ignored file only may have changed
 			clauses = append(clauses, "the change edits "+s.sharedInput+", on which any test may depend")
 		}
 		s.collector.Remark(race.ID, strings.Join(clauses, "; "))
