@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -67,7 +68,7 @@ func lookupsIn(file *ast.File) (arguments []ast.Expr) {
 			continue
 		}
 		function, isSelector := call.Fun.(*ast.SelectorExpr)
-		if isSelector && (function.Sel.Name == "Getenv" || function.Sel.Name == "LookupEnv") {
+		if isSelector && slices.Contains([]string{"Getenv", "LookupEnv"}, function.Sel.Name) {
 			arguments = append(arguments, call.Args[0])
 		}
 	}

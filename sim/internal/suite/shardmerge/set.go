@@ -122,5 +122,6 @@ func digestOf(text string) string {
 func isSameText(text, digest, otherText, otherDigest string) bool {
 	isMasked := mask.HasStandIn(text) || mask.HasStandIn(otherText)
 	hasSameDigest := digest != "" && digest == otherDigest
-	return text == otherText || (isMasked && hasSameDigest)
+	isSameBehindMasks := isMasked && hasSameDigest
+	return text == otherText || isSameBehindMasks
 }

@@ -105,8 +105,9 @@ func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 		return nil, err
 	}
 	file := filepath.Join(dir, "vmreplay.json")
+	cmd.Dir = c.Suite.Dir
 	// The last value of a variable counts. The suite's KUBECONFIG leads nowhere, as in the simulation.
-	cmd.Dir, cmd.Env = c.Suite.Dir, slices.Concat([]string{"KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m"}, diskcache.WithUserTempDir(c.Suite.Env), []string{
+	cmd.Env = slices.Concat([]string{"KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=3m"}, diskcache.WithUserTempDir(c.Suite.Env), []string{
 		wire.EnvReal + "=" + file, "KUBEBUILDER_ASSETS=" + c.Assets,
 		"TEST_ASSET_KUBE_APISERVER=" + filepath.Join(c.Assets, "kube-apiserver"), "TEST_ASSET_ETCD=" + filepath.Join(c.Assets, "etcd"),
 	})
