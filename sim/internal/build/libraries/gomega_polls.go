@@ -21,9 +21,20 @@ var gomegaPolls = &patch.Patch{
 
 import "time"
 
-var vmreplayOnPoll func(began time.Time, limit, interval time.Duration) <-chan time.Time
+var vmreplayOnPoll, vmreplayOnConsistentPoll func(began time.Time, limit, interval time.Duration) <-chan time.Time
 
 func (assertion *AsyncAssertion) vmreplayNextPoll(began time.Time) <-chan time.Time {
+	if vmreplayOnConsistentPoll != nil && assertion.asyncType == AsyncAssertionTypeConsistently {
+		limit := assertion.timeoutInterval
+		if limit < 0 {
+			limit = assertion.g.DurationBundle.ConsistentlyDuration
+		}
+		interval := assertion.pollingInterval
+		if interval < 0 {
+			interval = assertion.g.DurationBundle.ConsistentlyPollingInterval
+		}
+		return vmreplayOnConsistentPoll(began, limit, interval)
+	}
 	if vmreplayOnPoll == nil || assertion.mustPassRepeatedly > 1 {
 		return nil
 	}

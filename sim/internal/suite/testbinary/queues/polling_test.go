@@ -9,8 +9,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/hooktest"
 )
 
-// pollTimes plays an Eventually that fails, and returns the times of its polls.
-func pollTimes(t *testing.T, allowsShortcuts bool, limit, interval, changeAt time.Duration) (polls []time.Duration) {
+// A pollHook is onPoll or onConsistentPoll.
+type pollHook = func(began time.Time, limit, interval time.Duration) <-chan time.Time
+
+// pollTimes plays an assertion that lasts until its limit, and returns the times of its polls.
+func pollTimes(t *testing.T, hook *pollHook, allowsShortcuts bool, limit, interval, changeAt time.Duration) (polls []time.Duration) {
 	t.Helper()
 	synctest.Test(t, func(*testing.T) {
 		hooktest.NewFakeRuntime()
@@ -20,7 +23,7 @@ func pollTimes(t *testing.T, allowsShortcuts bool, limit, interval, changeAt tim
 		change := time.After(changeAt)
 		for time.Since(began) < limit {
 			polls = append(polls, time.Since(began))
-			next := onPoll(began, limit, interval)
+			next := (*hook)(began, limit, interval)
 			if next == nil {
 				next = time.After(interval)
 			}
@@ -35,14 +38,22 @@ func pollTimes(t *testing.T, allowsShortcuts bool, limit, interval, changeAt tim
 	return polls
 }
 
-func TestAnEventuallyPollsRarelyOnlyWithShortcuts(t *testing.T) {
-	const limit, interval, changeAt = time.Minute, 100 * time.Millisecond, 30*time.Second + time.Millisecond
-	hooktest.ExpectEqual(t, "polls without shortcuts", len(pollTimes(t, false, limit, interval, changeAt)), int(limit/interval))
+func TestAnAssertionPollsRarelyOnlyWithShortcuts(t *testing.T) {
+	for name, c := range map[string]struct {
+		hook            *pollHook
+		limit, interval time.Duration
+	}{
+		"Eventually":   {&onPoll, time.Minute, 100 * time.Millisecond},
+		"Consistently": {&onConsistentPoll, 10 * time.Second, 10 * time.Millisecond},
+	} {
+		changeAt := c.limit/2 + time.Millisecond
+		hooktest.ExpectEqual(t, name+": polls without shortcuts", len(pollTimes(t, c.hook, false, c.limit, c.interval, changeAt)), int(c.limit/c.interval))
 
-	polls := pollTimes(t, true, limit, interval, changeAt)
-	seesChange := slices.ContainsFunc(polls, func(at time.Duration) bool { return changeAt < at && at <= changeAt+interval })
-	seesEnd := slices.Max(polls) >= limit-interval
-	if len(polls) > 100 || !seesChange || !seesEnd {
-		t.Errorf("want few polls, with one just after the change and one just before the limit, got %v", polls)
+		polls := pollTimes(t, c.hook, true, c.limit, c.interval, changeAt)
+		seesChange := slices.ContainsFunc(polls, func(at time.Duration) bool { return changeAt < at && at <= changeAt+c.interval })
+		seesEnd := slices.Max(polls) >= c.limit-c.interval
+		if len(polls) > 100 || !seesChange || !seesEnd {
+			t.Errorf("%s: want few polls, with one just after the change and one just before the limit, got %v", name, polls)
+		}
 	}
 }

@@ -7,6 +7,6 @@ type Shortcut string
 // The values of Shortcut.
 const (
 	PausedLoop  Shortcut = "a controller that loops pauses between its passes"
-	RarePolls   Shortcut = "an Eventually polls less often while no object changes"
+	RarePolls   Shortcut = "an Eventually or a Consistently polls less often while no object changes"
 	CostlierCPU Shortcut = "goroutines that never rest become slower and slower"
 )
