@@ -14,8 +14,9 @@
 //
 // # Whether a finding is new
 //
-// The base is built only for a finding, if possible through an overlay on the working tree. Tests are paired by their bodies, so a
-// renamed or moved test runs in the package that it came from. The base gets the finding's schedule, then similar schedules, and
+// The base is built only after a failure, if possible through an overlay on the working tree. Tests are paired by their bodies, so
+// a renamed or moved test runs in the package that it came from. The base first repeats each round that has failed, and a failure
+// that it shares is not analysed. For any other failure, the base gets the schedule of its finding, then similar schedules, and
 // then a short search of the finding's test.
 //
 // A failure there counts only if it is the same race. Two faults are the same if the change maps their source lines onto each

@@ -38,19 +38,27 @@ type suiteJudge struct {
 	failedBy string
 }
 
-// judge returns the origins of the report's races by their IDs. It may finish, replace and add races. If a signal or the deadline
+// newJudge returns the judge of a suite. The caller closes it.
+func (g *gate) newJudge(head *suite.BuiltSuite, change suiteChange, isAccepted func(*races.Race) bool) *suiteJudge {
+	return &suiteJudge{
+		gate: g, head: head, suiteChange: change, isAccepted: isAccepted,
+		moves: g.change.moves(), bases: map[string]*earlierSuite{}, log: newRunLog(),
+	}
+}
+
+// close removes the builds of the base.
+func (j *suiteJudge) close() {
+	for _, base := range j.bases {
+		base.close()
+	}
+	j.oldCode.close()
+}
+
+// judge returns the origins of a report's races by their IDs. It may finish, replace and add races. If a signal or the deadline
 // ends ctx, whatever the base has not got leaves the change without a verdict.
-func (j *suiteJudge) judge(ctx context.Context) (map[string]findings.RaceOrigin, error) {
+func (j *suiteJudge) judge(ctx context.Context, report *races.SuiteReport) (map[string]findings.RaceOrigin, error) {
+	j.report = report
 	j.origins = map[string]findings.RaceOrigin{}
-	j.log = newRunLog()
-	j.moves = j.change.moves()
-	j.bases = map[string]*earlierSuite{}
-	defer func() {
-		for _, base := range j.bases {
-			base.close()
-		}
-		j.oldCode.close()
-	}()
 	if err := j.finishAnalyses(ctx); err != nil {
 		return nil, err
 	}

@@ -209,11 +209,7 @@ func (known judgedFailure) explains(failing seenRace) bool {
 // withoutSites returns a failure without its faults at some places, or nil if that leaves no fault or no failure.
 func (j *repeatJudge) withoutSites(ctx context.Context, failing seenRace, removed []faultSite) (*seenRace, error) {
 	s := failing.Schedule
-	left := slices.DeleteFunc(s.PlacedFaults(), func(f races.PlacedFault) bool {
-		return slices.ContainsFunc(failing.sites, func(site faultSite) bool {
-			return site.test == s.Entries[f.Entry].Name && site.point == f.Point && hasSite(removed, site)
-		})
-	})
+	left := failing.faultsApartFrom(removed)
 	if len(left) == 0 || len(left) == len(s.Faults()) {
 		return nil, nil
 	}

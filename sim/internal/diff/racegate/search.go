@@ -27,6 +27,7 @@ type gatedSuite struct {
 	collector *findings.SuiteCollector
 	// ledger is nil unless a later command may continue the plan.
 	ledger *memory.Store
+	judge  *suiteJudge
 	report *races.SuiteReport
 	// origins holds what the base says about the races of the report, by their IDs.
 	origins map[string]findings.RaceOrigin
@@ -79,6 +80,7 @@ func (g *gate) search(ctx context.Context, args []string, unreached int) (*summa
 	for _, s := range suites {
 		g.nameChangedLines(ctx, s)
 		s.collector.SetOrigins(s.origins)
+		s.collector.NoteInherited(s.report, g.change.base.Revision.String())
 		reports[s.position] = s.report
 	}
 	for _, gap := range g.gaps {
@@ -122,14 +124,17 @@ func (g *gate) runPlans(ctx context.Context, built *gotest.BuiltSearch, suites [
 	targets := make([]*suite.BuiltSuite, len(built.Suites))
 	for _, s := range suites {
 		targets[s.position] = s.head
+		s.judge = g.newJudge(s.head, s.suiteChange, s.collector.Accepts)
+		defer s.judge.close()
 	}
+	built.Bases = baseFilters(onBase, suites)
 	reports, err := built.Run(ctx, targets, plans)
 	if err != nil {
 		return err
 	}
 	for _, s := range suites {
 		s.report = reports[s.position]
-		if err := g.judge(onBase, s); err != nil {
+		if s.origins, err = s.judge.judge(onBase, s.report); err != nil {
 			return err
 		}
 		g.closeLedger(s)
@@ -140,11 +145,13 @@ func (g *gate) runPlans(ctx context.Context, built *gotest.BuiltSearch, suites [
 	return nil
 }
 
-// judge sets the origins of a suite's races.
-func (g *gate) judge(ctx context.Context, s *gatedSuite) (err error) {
-	j := &suiteJudge{gate: g, head: s.head, suiteChange: s.suiteChange, report: s.report, isAccepted: s.collector.Accepts}
-	s.origins, err = j.judge(ctx)
-	return err
+// baseFilters lets the searches of some suites ask the base before they analyse a failure.
+func baseFilters(ctx context.Context, suites []*gatedSuite) map[*suite.BuiltSuite]races.BaseFilter {
+	filters := map[*suite.BuiltSuite]races.BaseFilter{}
+	for _, s := range suites {
+		filters[s.head] = s.judge.baseFilter(ctx)
+	}
+	return filters
 }
 
 // describe names the base, and counts the suites that are not searched.

@@ -57,7 +57,7 @@ func (g *gate) searchFurther(ctx, onBase context.Context, built *gotest.BuiltSea
 	for i, s := range suites {
 		further := *s
 		further.report = reports[i]
-		if err := g.judge(onBase, &further); err != nil {
+		if further.origins, err = s.judge.judge(onBase, further.report); err != nil {
 			return err
 		}
 		s.include(&further)
@@ -88,6 +88,7 @@ func (s *gatedSuite) include(further *gatedSuite) {
 		return
 	}
 	own.Rounds += seen.Rounds
+	own.Inherited = append(own.Inherited, seen.Inherited...)
 	own.Searched = slices.Compact(slices.Sorted(slices.Values(slices.Concat(own.Searched, seen.Searched))))
 	own.NoVerdict = seen.NoVerdict
 	own.Stuck = seen.Stuck

@@ -15,6 +15,8 @@ type Summary struct {
 	Searches []SearchSummary
 	// Findings has one finding for each ID: the new ones, the known ones and the doubtful ones, each by rank.
 	Findings []Description
+	// Inherited counts the failures that are known, but have no finding, because the base of a change has them too.
+	Inherited int
 	// Scenarios and Schedules count what ran.
 	Scenarios, Schedules int
 	// Lead, if set, begins the headline. It is the answer of a command whose findings come second, such as diff.
@@ -138,6 +140,7 @@ func (s *SearchSummary) gaps() (sections []Section) {
 
 // Counts returns the numbers of new, known and doubtful findings.
 func (s *Summary) Counts() (fresh, known, doubtful int) {
+	known = s.Inherited
 	for i := range s.Findings {
 		switch f := &s.Findings[i]; {
 		case f.Fails():
@@ -165,7 +168,7 @@ func (s *Summary) CountAdvice() (advice int) {
 func (s *Summary) Headline() string {
 	fresh, known, doubtful := s.Counts()
 	text := cmp.Or(s.Nothing, NothingFound)
-	if len(s.Findings) > 0 {
+	if len(s.Findings)+s.Inherited > 0 {
 		text = fmt.Sprintf("%s, %d known", Plural(fresh, "new finding"), known)
 	}
 	if doubtful > 0 {

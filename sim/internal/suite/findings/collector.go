@@ -26,11 +26,12 @@ const (
 	NoteExcused      = "excused"
 	NoteAdvice       = "advice"
 	NoteBase         = "base"
+	NoteKnown        = "known"
 	NoteNotRun       = render.LabelNotRun
 )
 
 // NoteKinds has the order in which notes are printed.
-var NoteKinds = []string{NoteBroken, NoteNoVerdict, NoteUnsettled, NoteUnrepeatable, NoteSaved, NoteUntested, NoteExcused, NoteAdvice, NoteBase}
+var NoteKinds = []string{NoteKnown, NoteBroken, NoteNoVerdict, NoteUnsettled, NoteUnrepeatable, NoteSaved, NoteUntested, NoteExcused, NoteAdvice, NoteBase}
 
 // maxNoteMessage is how many characters of a suite's message a note has without --verbose.
 const maxNoteMessage = 120

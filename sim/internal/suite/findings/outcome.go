@@ -99,7 +99,7 @@ func settle(r *finding.Report, known []finding.Known) {
 			return n.Kind == NoteUnsettled && n.FailsAt != "" && isExplained
 		})
 	}
-	r.Suite.Notes = withoutDisputedExcuses(r.Suite.Notes)
+	r.Suite.Notes = withOneKnownNoteEach(withoutDisputedExcuses(r.Suite.Notes))
 	if known != nil {
 		r.Gone, r.Missed = nil, nil
 		r.Compare(known)

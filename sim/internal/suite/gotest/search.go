@@ -46,6 +46,8 @@ type BuiltSearch struct {
 	Collectors []*findings.SuiteCollector
 	// NotRun has the packages that Conclude names as left out.
 	NotRun session.GoTestRecord
+	// Bases is that of search.Options.
+	Bases map[*suite.BuiltSuite]races.BaseFilter
 
 	options Options
 	limits  findings.Limits
@@ -118,7 +120,7 @@ func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, plan
 	}
 	began := time.Now()
 	console.Say(s.options.Stderr, "searching "+render.Plural(len(chosen), "suite"))
-	searched, err := searchFor(ctx, &s.options, s.limits, chosen, plans)
+	searched, err := s.searchFor(ctx, s.limits, chosen, plans)
 	s.took = time.Since(began)
 	if err == nil && ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
 		err = nothingToSearch(chosen)
@@ -131,7 +133,7 @@ func (s *BuiltSearch) Run(ctx context.Context, targets []*suite.BuiltSuite, plan
 
 // RunFurther searches some suites once more, with other limits and without a change. Its reports are not part of the outcome.
 func (s *BuiltSearch) RunFurther(ctx context.Context, suites []*suite.BuiltSuite, l findings.Limits) ([]*races.SuiteReport, error) {
-	return searchFor(ctx, &s.options, l, suites, nil)
+	return s.searchFor(ctx, l, suites, nil)
 }
 
 // Conclude returns the outcome of the reports of Run.
@@ -193,16 +195,18 @@ func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (
 	return summary.OfSearch(out), nil
 }
 
-func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite, plans *ChangePlans) ([]*races.SuiteReport, error) {
+func (s *BuiltSearch) searchFor(ctx context.Context, l findings.Limits, built []*suite.BuiltSuite, plans *ChangePlans) ([]*races.SuiteReport, error) {
+	o := &s.options
 	ctx, release := stop.WithOvertime(ctx, l.For)
 	defer release()
 	began := time.Now()
-	announce := func(s *suite.BuiltSuite, r *races.Race) {
-		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
+	announce := func(of *suite.BuiltSuite, r *races.Race) {
+		_ = racefile.Remember(of, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
 	settings := search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Found: announce}
 	settings.KeepsFailures = o.Base != ""
+	settings.Bases = s.Bases
 	if l.For > 0 {
 		settings.Deadline = began.Add(l.For)
 	}

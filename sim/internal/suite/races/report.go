@@ -69,6 +69,8 @@ type SuiteReport struct {
 	Excused []Failed
 	// Failures holds all failures of the rounds, if the search was asked to keep them.
 	Failures []RoundFailure
+	// Inherited holds the failures that the base of a change has too. They get no analysis, and are not among Failures.
+	Inherited []RoundFailure
 	// Rounds counts the runs of all selected tests under faults. Stuck counts those among them that had no verdict.
 	Rounds, Stuck int
 	// Abandoned counts the other runs that had no verdict, such as those of probes and of analyses.

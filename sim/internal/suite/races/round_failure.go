@@ -25,6 +25,9 @@ func (f RoundFailure) Alone() Schedule {
 	return f.Schedule.WithoutTests(func(name string) bool { return name != f.Test.Name && !slices.Contains(f.Needs, name) })
 }
 
+// A BaseFilter takes the failures of one round, in their order, and reports for each whether the base of a change has it too.
+type BaseFilter func([]RoundFailure) (isOld []bool)
+
 // StallOtherCode reports whether two values of Race.Stalled both name activities, and have none in common.
 func StallOtherCode(a, b []string) bool {
 	isShared := func(activity string) bool { return slices.Contains(b, activity) }

@@ -20,6 +20,7 @@ type SearchText struct{ *findings.SearchOutcome }
 // OfSearch adds the notes, the headline, the extent and the next steps to the summary of an outcome.
 func OfSearch(outcome *findings.SearchOutcome) *SearchText {
 	out := &SearchText{outcome}
+	out.Summary.Inherited = len(out.notes(findings.NoteKnown))
 	out.Summary.Nothing = out.nothing()
 	out.Summary.Sections = slices.Concat(out.details(), out.answer())
 	out.Summary.Next = out.next()

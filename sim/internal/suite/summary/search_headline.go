@@ -14,7 +14,7 @@ import (
 // headline says what a search or a replay has found.
 func (out *SearchText) headline() string {
 	clauses := []string{out.nothing()}
-	if len(out.Summary.Findings) > 0 {
+	if len(out.Summary.Findings)+out.Summary.Inherited > 0 {
 		clauses = out.somethingFound()
 	}
 	if untested := out.notes(findings.NoteUntested); untested != nil {

@@ -168,7 +168,7 @@ func TestAChangeFailsOnlyForTheRacesThatItAdds(t *testing.T) {
 		c := storeRepository(t)
 		write(t, c.module(), map[string]string{"unit/unit_test.go": "package unit\n"})
 		c.edit("store/store.go", "go s.add(name)", "// moved\n\tgo s.add(name + name)")
-		c.gate(exitOK, `^known \w+, .*TestLater`, `store/store\w*.go:\d+; trigger:`, `^done 0 new findings, 1 known`,
+		c.gate(exitOK, `^known "TestLater" fails at store/store_test.go:\d+ on main \S+ too; trigger: .*stalls`, `^done 0 new findings, 1 known`,
 			`all faults of 2 tests, because the change edits \(\*Store\).Later`, `1 package of ordinary tests`)
 	})
 	t.Run("a new race", func(t *testing.T) {

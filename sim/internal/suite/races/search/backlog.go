@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/classify"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/shrink"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
@@ -122,6 +123,26 @@ func (s *suiteSearch) file(t *loop.T, found *suspect) {
 			}
 		}
 	})
+}
+
+// withoutInherited returns those suspects of a round that the base of a change lacks, and lists the others in the report.
+func (s *suiteSearch) withoutInherited(of planning.SearchRound, suspects []*suspect) (left []*suspect) {
+	filter := s.options.Bases[s.given]
+	if filter == nil || len(suspects) == 0 || of.IsKnown {
+		return suspects
+	}
+	var failures []races.RoundFailure
+	for _, found := range suspects {
+		failures = append(failures, found.asRoundFailure())
+	}
+	for i, isOld := range filter(failures) {
+		if isOld {
+			s.Inherited = append(s.Inherited, failures[i])
+		} else {
+			left = append(left, suspects[i])
+		}
+	}
+	return left
 }
 
 func keepFailure(s *suiteSearch, found *suspect) {

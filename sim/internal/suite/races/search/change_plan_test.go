@@ -136,3 +136,19 @@ func TestASecondSearchContinuesAnUnfinishedPlan(t *testing.T) {
 	racestest.ExpectEqual(t, "trials of the first search", second.ChangePlan.TriedEarlier, first.AllTrials().Tried)
 	racestest.ExpectEqual(t, "trials after the second search", second.AllTrials(), whole.AllTrials())
 }
+
+func TestAFailureThatTheBaseSharesIsNotAnalysed(t *testing.T) {
+	m := newModel(t, modelSpec{"old", hastySpec}, modelSpec{"new", swallowingController})
+	onlyOld := func(failures []races.RoundFailure) (isOld []bool) {
+		for _, f := range failures {
+			isOld = append(isOld, f.Test.Name == "old")
+		}
+		return isOld
+	}
+	r := m.searchChange(races.Change{}, Options{Bases: map[*suite.BuiltSuite]races.BaseFilter{m.BuiltSuite: onlyOld}}, "old")
+	if len(r.Races) != 1 || r.Races[0].Test.Name != "new" {
+		t.Errorf("want one race, in the new test, got %+v", r.Races)
+	}
+	racestest.ExpectEqual(t, "the old test has inherited failures", len(r.Inherited) > 0, true)
+	racestest.ExpectEqual(t, "the plan is complete", r.ChangePlan.IsComplete, true)
+}

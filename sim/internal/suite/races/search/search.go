@@ -41,6 +41,9 @@ type Options struct {
 	Changes map[*suite.BuiltSuite]*races.Change
 	// Progress, if set, is called when a change's plan is made, and after each of its rounds.
 	Progress func(*suite.BuiltSuite, PlanStatus)
+	// Bases may have a filter for a suite, which is asked before any failure of a round is analysed. One run of the base answers
+	// for a whole round, whereas the analysis of one failure needs dozens of runs.
+	Bases map[*suite.BuiltSuite]races.BaseFilter
 	// KeepsFailures fills races.SuiteReport.Failures.
 	KeepsFailures bool
 	// Found, if set, is called for each new race.
@@ -351,7 +354,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	dealt := of.TrialCount()
 	var lastFailure wire.StackLine
 	var failedSetUps []*suite.TestRun
-	hasSuspect := false
+	var suspects []*suspect
 	for _, test := range r.Tests {
 		failsUnvaried := test.Failure != nil && s.dependsOnParent(test)
 		if !s.rounds.IsSearched(test.Name) && !failsUnvaried {
@@ -371,14 +374,16 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		if test.Failure != nil {
 			found := newSuspect(of, r, test, followsFailure)
 			found.earlierFailure = lastFailure
-			s.file(t, found)
-			hasSuspect = true
+			suspects = append(suspects, found)
 			followsFailure = true
 			lastFailure = test.Failure.Place
 		}
 	}
+	for _, found := range s.withoutInherited(of, suspects) {
+		s.file(t, found)
+	}
 	examineOutsideTests(t, s, of, r, failedSetUps)
-	endsAtSpareTrial := hasSuspect && !of.IsRest // the rest has no such trial
+	endsAtSpareTrial := len(suspects) > 0 && !of.IsRest // the rest has no such trial
 	mayGetFurther := of.TrialCount() < dealt || endsAtSpareTrial
 	if len(of.Covers) > 0 && mayGetFurther {
 		s.awaitAnalysts(t)
