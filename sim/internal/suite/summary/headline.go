@@ -132,5 +132,5 @@ func reasonsOf(record *verdict.Record) (reasons []string) {
 	if len(reasons) <= limit+1 { // a last line in place of one reason would save no line
 		return reasons
 	}
-	return append(reasons[:limit], fmt.Sprintf("and %d more: %s", len(reasons)-limit, render.Listed(names[limit:])))
+	return append(reasons[:limit], fmt.Sprintf("no verdict: %d more: %s", len(reasons)-limit, render.Listed(names[limit:])))
 }

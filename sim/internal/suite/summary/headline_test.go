@@ -82,7 +82,7 @@ func TestEveryTestWithoutAVerdictIsCounted(t *testing.T) {
 		t.Errorf("expected five tests without a verdict, found %q", headline)
 	}
 	reasons := reasonsOf(s.Verdict)
-	if len(reasons) != 4 || reasons[3] != "and 2 more: TestD, TestE" {
+	if len(reasons) != 4 || reasons[3] != "no verdict: 2 more: TestD, TestE" {
 		t.Fatalf("expected three reasons and a count of the others, found %q", reasons)
 	}
 	if !strings.Contains(reasons[0], "let its started programs and its computing take no time") {
