@@ -44,6 +44,9 @@ var (
 )
 
 func TestThePlanHasTheFaultsThatLeadToAChangedHelper(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: links an envtest suite three times, for a rule that a unit test of the search has too")
+	}
 	c := retriesNoServerError.repository(t)
 	vmreplayTest(t, c.module(), "--base=main", "--budget=1", "./...").
 		expect(exitInconclusive, `plan\s+is\s+unfinished\s+after\s+\d+\s+of\s+its\s+\d+\s+faults`, `leave\s+out\s+--budget`)
@@ -51,12 +54,16 @@ func TestThePlanHasTheFaultsThatLeadToAChangedHelper(t *testing.T) {
 }
 
 func TestThePlanHasTheTestAfterANewOne(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: links an envtest suite twice, for a rule that a unit test of the search has too")
+	}
 	leavesATicketBehind.repository(t).gate(exitFailed, `^1\. "TestASecondTicketIsIssued" fails`, `all faults of 2 tests that the change adds`)
 }
 
-func TestThePlanOfAChangeCanBeDividedAndGetsSpareSchedules(t *testing.T) {
+func TestThePlanOfAChangeMustEndCanBeDividedAndGetsSpareSchedules(t *testing.T) {
 	c := storeRepository(t)
 	c.edit("store/store.go", soundNow, "s.add(name)")
+	vmreplayTest(t, c.module(), "--base=main", "--budget=1", "./...").expect(exitInconclusive, `plan\s+is\s+unfinished`, `leave\s+out\s+--budget`)
 	out := t.TempDir()
 	for _, shard := range []string{"1", "2"} {
 		report, _ := vmreplayTest(t, c.module(), "--base=main", "--shard="+shard+"/2", "--format=json", "./...").expect(exitOK)
