@@ -19,10 +19,13 @@ export GOTOOLCHAIN ?= local
 GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # go test starts packages in this order, and runs each once. The slowest come first, so that none of them ends alone.
-PACKAGES ?= ./sim/cmd/... ./sim/internal/agent ./sim/internal/build/checkout ./sim/internal/packs ./...
+PACKAGES ?= ./sim/cmd/vmreplay/internal/suitetest ./sim/cmd/... ./sim/internal/agent ./sim/internal/build/checkout ./sim/internal/packs ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
-# The number of bats files that run at a time.
-JOBS ?= 3
+# The number of bats files that run at a time. Beside the Go tests, which fill all cores, they get half as many: with ten busy
+# processes on two cores, a link takes a quarter more CPU time.
+CORES := $(shell getconf _NPROCESSORS_ONLN)
+JOBS ?= $(CORES)
+JOBS_BESIDE_GO := $(shell echo $$((($(CORES) + 1) / 2)))
 ROWS ?= 15
 FUZZ_TIME ?= 10s
 BENCH ?= .
@@ -110,7 +113,7 @@ check: build $(LINT) ## before a push: format, lint and short tests of the packa
 # The recipe does not use the variable MAKE, with which a dry run would execute it and overwrite the log.
 .PHONY: test
 test: programs fixture-libraries $(GOTESTSUM) $(DELVE) $(BATS) $(BROWSER) ## the Go tests and the bats tests side by side, except the nightly ones
-	hack/ci/beside.sh test-bats make --no-print-directory --assume-old=build test-go
+	JOBS=$(JOBS_BESIDE_GO) hack/ci/beside.sh test-bats make --no-print-directory --assume-old=build test-go
 
 # Go commands that run at the same time do not wait for each other, so with an empty cache several tests would each compile
 # the fixtures' client-go for the patched runtime. This target compiles it once. A failure is left for the tests to report.
