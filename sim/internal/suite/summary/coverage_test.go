@@ -23,6 +23,7 @@ func collected(t *testing.T, found races.SuiteReport, limits findings.Limits, in
 	l := sampleCollector(t, findings.Judging{})
 	l.AddSearch(&found, limits, interrupted, searchCommand)
 	l.RecordDuration(took, limits)
+	findings.RecordShard([]*findings.SuiteCollector{l}, limits)
 	return l
 }
 

@@ -145,9 +145,10 @@ func TestAProofBuildsTheBaseAsTheGateDoes(t *testing.T) {
 	c.git("mv", "op/store", "op/depot")
 	c.commit()
 	c.git("mv", "op/depot", "op/store")
-	_, progress := vmreplayTest(t, c.module(), "--base=main", "./...").with("SETTINGS="+settings).expect(exitOK, findingID.String())
+	found := regexp.MustCompile(`found (\w{8}),`)
+	_, progress := vmreplayTest(t, c.module(), "--budget=20", "./...").with("SETTINGS="+settings).expect(exitFailed, found.String())
 	write(t, c.module(), map[string]string{"config/mode": "wait"})
-	id := findingID.FindStringSubmatch(progress)[1]
+	id := found.FindStringSubmatch(progress)[1]
 	vmreplay(t, c.module(), "diff", "HEAD", "--prove", id).with("SETTINGS="+settings).expect(exitOK, `the fix is proven`)
 }
 
