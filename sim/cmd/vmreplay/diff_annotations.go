@@ -7,7 +7,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
@@ -20,7 +19,7 @@ func annotateNeverRan(a *cli.App, lines []diff.FileLines, runs []page.Run) {
 	if !slices.Contains(strings.Split(strings.Join(a.ReportSpecs, ","), ","), "github") {
 		return
 	}
-	room := overview.AnnotationLimit
+	room := report.AnnotationLimit
 	for _, r := range runs {
 		if r.AsExpected() && len(r.Baseline) > 0 && room > 0 {
 			room--
@@ -29,5 +28,5 @@ func annotateNeverRan(a *cli.App, lines []diff.FileLines, runs []page.Run) {
 	for _, l := range lines {
 		_, _ = io.WriteString(mask.ForCommands(a.Err), report.Notice(userfile.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
 	}
-	_, _ = io.WriteString(mask.ForCommands(a.Err), overview.AnnotationOverflow(len(lines), room, "changes that never ran"))
+	_, _ = io.WriteString(mask.ForCommands(a.Err), report.AnnotationOverflow(len(lines), room, "changes that never ran"))
 }

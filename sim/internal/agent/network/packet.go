@@ -19,7 +19,7 @@ var packetHook func(network string, local, remote net.Addr) (net.Conn, error)
 //go:linkname interfacesHook net.vmreplayInterfaces
 var interfacesHook func() ([]net.Interface, []net.Addr)
 
-// OnLostDatagram, if set, gets the destination of each datagram for which the program has no socket. The address may be nil.
+// OnLostDatagram gets the destination, possibly nil, of each datagram for which the program has no socket. The hook is optional.
 var OnLostDatagram func(to net.Addr)
 
 // maxDatagrams is how many unread datagrams a socket holds. Further ones are lost.

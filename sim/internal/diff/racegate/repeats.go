@@ -54,13 +54,14 @@ func (j *repeatJudge) judgeRepeats(ctx context.Context) error {
 		if err == nil {
 			err = j.judgeRepeat(ctx, f)
 		}
-		if err != nil && ctx.Err() != nil {
-			j.denyVerdict(describeEnd(ctx, fmt.Sprintf("failure %d of %d at the assertions of known races, which may hide a new race,", i+1, len(repeats))))
-			return nil
+		if err == nil {
+			continue
 		}
-		if err != nil {
+		if ctx.Err() == nil {
 			return err
 		}
+		j.denyVerdict(describeEnd(ctx, fmt.Sprintf("failure %d of %d at the assertions of known races, which may hide a new race,", i+1, len(repeats))))
+		break
 	}
 	return nil
 }

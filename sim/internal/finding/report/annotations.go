@@ -5,8 +5,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-
-	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 )
 
 // maxAnnotation is the size limit of an annotation's message in bytes. GitHub's runner cuts a
@@ -43,11 +41,11 @@ func Annotations(w io.Writer, rs []Result) error {
 	return err
 }
 
-// annotateWarnings writes at most overview.WarningLimit annotations. If there are more warnings, the last one lists the rest.
+// annotateWarnings writes at most WarningLimit annotations. If there are more warnings, the last one lists the rest.
 func annotateWarnings(b *strings.Builder, warnings []Warning) {
 	var rest []string
 	for i, one := range warnings {
-		if len(warnings) > overview.WarningLimit && i >= overview.WarningLimit-1 {
+		if len(warnings) > WarningLimit && i >= WarningLimit-1 {
 			rest = append(rest, fmt.Sprintf("%s:%d:%d: %s", OneLine(one.File), one.Line, one.Column, OneLine(one.Message)))
 			continue
 		}

@@ -146,11 +146,17 @@ func haveSameContent(a, b string) bool {
 	if sizes[0] != sizes[1] {
 		return false
 	}
-	first, noFirst := os.Open(a)
+	first, err := os.Open(a)
+	if err != nil {
+		return false
+	}
 	defer first.Close()
-	second, noSecond := os.Open(b)
+	second, err := os.Open(b)
+	if err != nil {
+		return false
+	}
 	defer second.Close()
-	return noFirst == nil && noSecond == nil && areEqualStreams(first, second, sizes[0])
+	return areEqualStreams(first, second, sizes[0])
 }
 
 // areEqualStreams compares the first size bytes of two readers.

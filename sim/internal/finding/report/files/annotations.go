@@ -4,7 +4,6 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -33,6 +32,6 @@ func writeAnnotations(w io.Writer, results []report.Result) error {
 	if err := report.Annotations(w, results); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, overview.AnnotationOverflow(failures, overview.AnnotationLimit, "failures")+overview.AnnotationOverflow(notices, overview.AnnotationLimit, "remarks on the baseline"))
+	_, err := io.WriteString(w, report.AnnotationOverflow(failures, report.AnnotationLimit, "failures")+report.AnnotationOverflow(notices, report.AnnotationLimit, "remarks on the baseline"))
 	return err
 }

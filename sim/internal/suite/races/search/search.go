@@ -205,18 +205,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	s.Specs = slices.Concat(r.Order...)
 	s.runner.BoundBy(r)
 	noteAdvice(s, s.referenceRound(), r)
-	for _, test := range r.Tests {
-		if test.FailedAttempt != nil {
-			s.Retried = append(s.Retried, races.FailedOf(test.FailedAttempt, ""))
-		}
-		if test.Failure != nil {
-			s.noteBroken(t, r, test)
-		}
-	}
-	for _, test := range r.SkipsForLack() {
-		denyVerdict(s, "%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
-	}
-	denyDoubtedPasses(s, r)
+	s.noteOutcomes(t, r)
 	surveyed := r
 	if s.plan != nil {
 		surveyed = s.plan.narrow(t, r)
@@ -255,6 +244,22 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		spawnProbes(t, s, r)
 	}
 	return len(s.rounds.Tests) > 0
+}
+
+// noteOutcomes reports the tests of the reference run that were retried, have failed, or have no verdict.
+func (s *suiteSearch) noteOutcomes(t *loop.T, r *suite.SuiteResult) {
+	for _, test := range r.Tests {
+		if test.FailedAttempt != nil {
+			s.Retried = append(s.Retried, races.FailedOf(test.FailedAttempt, ""))
+		}
+		if test.Failure != nil {
+			s.noteBroken(t, r, test)
+		}
+	}
+	for _, test := range r.SkipsForLack() {
+		denyVerdict(s, "%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
+	}
+	denyDoubtedPasses(s, r)
 }
 
 func (s *suiteSearch) referenceRound() planning.SearchRound {
