@@ -131,9 +131,9 @@ night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that run only if VMREPLAY_
 	$(MAKE) bench-runtime
 
 .PHONY: test-race
-test-race: $(GOTESTSUM) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
+test-race: build $(GOTESTSUM) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
 	@hack/ci/programs.sh $(C_COMPILER)
-	$(call go-test,race,$(RACE) $(RACE_PACKAGES))
+	$(call go-test,race,$(RACE) $(RACE_PACKAGES),$(TEST_ENV))
 
 .PHONY: times
 times: $(GOTESTSUM) ## print the slowest Go tests and bats tests of the last run (ROWS=15)
