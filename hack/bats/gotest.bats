@@ -157,6 +157,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   add_replaytest
   write_example
   cp -r testdata unseen # in some orders of the specs, the other one would replay the saved finding
+  sed -i 's/name: no-more-than-needed,/& allowAbsent: true,/' unseen/widget-created.yaml # without a controller, there is no ConfigMap
   cat - <(page_block docs/guides/go-test.md 'It(') <(echo "})") >suite_test.go <<'END'
 package widgets
 
