@@ -119,8 +119,9 @@ func (t *target) packagesOf(dir string, operands []string, isRecursive bool) (tr
 		if inModule, isImportPath := strings.CutPrefix(name, source.ModulePath(t.module)); folder == "" && isImportPath {
 			folder = t.resolve(t.module, "."+inModule)
 		}
-		if folder != "" && userfile.CheckFolder(folder) == nil && hasGoFiles(folder, hasWildcard || isRecursive) {
-			trees = append(trees, packageTree{folder, hasWildcard || isRecursive})
+		hasSubfolders := hasWildcard || isRecursive
+		if folder != "" && userfile.CheckFolder(folder) == nil && hasGoFiles(folder, hasSubfolders) {
+			trees = append(trees, packageTree{folder, hasSubfolders})
 		}
 	}
 	if len(trees) == 0 && !isComputed {
