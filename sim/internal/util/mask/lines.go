@@ -26,36 +26,54 @@ var lineKey = regexp.MustCompile(`^(?:"([^"]*)"\s*[:=]|([\w./-]+)(?::\s|:$|\s+=)
 var armour = regexp.MustCompile(`^-----[A-Z0-9 ]+-----$`)
 
 // valuesOfLines returns what the lines of a text say. It returns nothing for a single line, or for binary data.
-func valuesOfLines(text string) (all []lineValue) {
+func valuesOfLines(text string) []lineValue {
 	if !strings.Contains(strings.TrimSpace(text), "\n") || !utf8.ValidString(text) {
 		return nil
 	}
+	var content lineContent
 	for line := range strings.Lines(text) {
-		all = appendValues(all, "", strings.TrimPrefix(strings.TrimSpace(line), "- "))
+		content.read("", strings.TrimPrefix(strings.TrimSpace(line), "- "))
 	}
-	return all
+	return append(content.values, content.dataKeys...) // saved files have the numbers of the values, so those stay first
 }
 
-// appendValues appends the values in a part of a line that follows a key.
-func appendValues(all []lineValue, key, text string) []lineValue {
+// A lineContent collects what the lines of a text say.
+type lineContent struct {
+	values []lineValue
+	// dataKeys holds the keys that are not the names of fields, such as the tokens in a table of users.
+	dataKeys []lineValue
+}
+
+// read adds the content of a part of a line that follows a key.
+func (c *lineContent) read(key, text string) {
 	text = strings.TrimSpace(text)
 	if strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
 		for item := range strings.SplitSeq(strings.TrimLeft(text, "{[ "), ",") {
-			all = appendValues(all, key, item)
+			c.read(key, item)
 		}
-		return all
+		return
 	}
 	if m := lineKey.FindStringSubmatch(text); m != nil {
 		end := len(m[0])
 		if m[3] != "" {
 			end = strings.IndexByte(text, '=') + 1 // the match has the first letter of the value too
 		}
-		return appendValues(all, m[1]+m[2]+m[3], text[end:])
+		name := m[1] + m[2] + m[3]
+		if isData(name) {
+			c.dataKeys = append(c.dataKeys, lineValue{value: name})
+		}
+		c.read(name, text[end:])
+		return
 	}
 	value := strings.TrimLeft(strings.TrimRight(text, `"',;}] `), `"' `)
-	hasWord := strings.ContainsFunc(value, func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) })
-	if !hasWord || armour.MatchString(value) {
-		return all
+	hasWord := strings.ContainsFunc(value, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+	if hasWord && !armour.MatchString(value) {
+		c.values = append(c.values, lineValue{key, value})
 	}
-	return append(all, lineValue{key, value})
+}
+
+// isData reports whether a key may be a credential itself. Other keys stay readable, because the objects of a report have the
+// same fields as the configuration files in Secrets.
+func isData(key string) bool {
+	return len(key) >= minUnique && digits.MatchString(key)
 }

@@ -98,6 +98,15 @@ func TestEachLineOfAValueIsMaskedAfterReformatting(t *testing.T) {
 	}
 }
 
+func TestAKeyOfALineIsMaskedIfItIsData(t *testing.T) {
+	t.Chdir(t.TempDir())
+	begin(t)
+	learn("users", "{\n  \"dummy4711token0815\": {\n    \"preferredUsername\": true\n  }\n}\n")
+	if got, want := Text("dummy4711token0815 has no preferredUsername"), hidden+" has no preferredUsername"; got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
 func TestOrdinaryLinesOfAValueStayReadable(t *testing.T) {
 	t.Chdir(t.TempDir())
 	begin(t)
