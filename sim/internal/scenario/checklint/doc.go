@@ -26,7 +26,7 @@
 //   - an object that never existed, or a list that was always empty, also after filter;
 //   - a label, a finalizer or a field without a schema that never existed, and a name or a label's value that selects nothing;
 //   - a field whose parent or list item never existed, without a guard;
-//   - a value outside a CRD's enum, or one that differs from a value of the run only in case or by one letter;
+//   - a value outside an enum or the phases of a built-in kind, or one that differs from a value of the run only in case or by one letter;
 //   - an eventually that passed before its objects existed or before the run began, and a check that did not apply, even
 //     if it fails for that reason;
 //   - a route, or another stub or answer, that nothing used. The entries of vmreplay.yaml are judged only when all of

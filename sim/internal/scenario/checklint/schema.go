@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	apiservercel "k8s.io/apiserver/pkg/cel"
@@ -78,6 +79,22 @@ func crdSchema(crd map[string]any, version string) spec.Schema {
 	return spec.Schema{}
 }
 
+// phases holds the values of the built-in kinds' phases, which reflection does not show. A check often demands that a phase never
+// occurs, so a passing run has no value with which to compare the spelling.
+var phases = map[reflect.Type][]any{
+	reflect.TypeFor[corev1.PodPhase]():                   enum(corev1.PodPending, corev1.PodRunning, corev1.PodSucceeded, corev1.PodFailed, corev1.PodUnknown),
+	reflect.TypeFor[corev1.NamespacePhase]():             enum(corev1.NamespaceActive, corev1.NamespaceTerminating),
+	reflect.TypeFor[corev1.PersistentVolumeClaimPhase](): enum(corev1.ClaimPending, corev1.ClaimBound, corev1.ClaimLost),
+	reflect.TypeFor[corev1.PersistentVolumePhase]():      enum(corev1.VolumePending, corev1.VolumeAvailable, corev1.VolumeBound, corev1.VolumeReleased, corev1.VolumeFailed),
+}
+
+func enum[T ~string](values ...T) (all []any) {
+	for _, value := range values {
+		all = append(all, string(value))
+	}
+	return all
+}
+
 // goSchema returns the schema of the JSON encoding of a type. enclosing ends the recursion in types that contain themselves.
 func goSchema(t reflect.Type, enclosing []reflect.Type) spec.Schema {
 	if t.Kind() == reflect.Pointer {
@@ -93,7 +110,7 @@ func goSchema(t reflect.Type, enclosing []reflect.Type) spec.Schema {
 	}
 	switch zero := reflect.Zero(t); {
 	case t.Kind() == reflect.String, t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
-		return *spec.StringProperty()
+		return *spec.StringProperty().WithEnum(phases[t]...)
 	case t.Kind() == reflect.Bool:
 		return *spec.BoolProperty()
 	case zero.CanInt(), zero.CanUint():

@@ -108,6 +108,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `never: 'RACK.spec.extra.depth == "3"'`, warning: `never had the type of "3"`},
 		{check: `never: 'RACK.spec.?size.orValue("") == "1"'`, warning: `its default "" is a string`},
 		{check: `notAtEnd: '"shop.example/kep" in RACK.metadata.finalizers'`, warning: `(did you mean "shop.example/keep"?)`},
+		{check: `never: 'pod("default/web").status.phase == "Faild"'`, warning: `the schema allows Pending, Running, Succeeded, Failed, Unknown`},
 		{check: `never: 'RACK.spec.phase == "Shut"'`, warning: `the schema allows Open, Closed`},
 		{check: `never: 'RACK.spec.conditions.exists(c, c.type == "Raedy")'`, warning: `(did you mean "Ready"?)`},
 		{check: `never: 'RACK.spec.conditions.exists(c, c.status == "true")'`, warning: `(did you mean "True"?)`},
