@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-// A typeCheck is a place at which the user's source asks whether a value has a type of package net, and goes on either way.
+// A typeCheck is a place at which the user's source asks whether a value has a type of a real socket, and goes on either way.
 // A simulated connection has its own type, so it silently takes the other branch there. An assertion that panics is not among
 // these, because the binary reports it when it happens.
 type typeCheck struct {
@@ -29,6 +29,9 @@ type typeCheck struct {
 	isInTestedPackage bool
 }
 
+// anySocket is the interface that every real connection implements, whatever its type.
+const anySocket = "syscall.Conn"
+
 // affects reports whether the check may have seen a connection of a test with some remarks. A connection that a library has made
 // reaches the user's code only through a callback, so it counts only for the package that is tested.
 func (c typeCheck) affects(test wire.Test, remarks []wire.Remark) bool {
@@ -36,10 +39,10 @@ func (c typeCheck) affects(test wire.Test, remarks []wire.Remark) bool {
 	if c.test != "" && test.Kind == wire.GoTest && c.test != topLevel {
 		return false
 	}
-	if slices.Contains(remarks, wire.Remark{Kind: wire.OwnConn, Subject: c.typeName}) {
-		return true
-	}
-	return c.isInTestedPackage && slices.Contains(remarks, wire.Remark{Kind: wire.LibraryConn, Subject: c.typeName})
+	return slices.ContainsFunc(remarks, func(r wire.Remark) bool {
+		isSeen := r.Kind == wire.OwnConn || r.Kind == wire.LibraryConn && c.isInTestedPackage
+		return isSeen && (c.typeName == r.Subject || c.typeName == anySocket)
+	})
 }
 
 // withTypeChecks adds a remark for each check that may have seen one of a test's connections.
@@ -84,8 +87,8 @@ func findTypeChecks(tested string) (checks []typeCheck) {
 					folders = append(folders, folder)
 				}
 			}
-			if qualifier, importsNet := imports["net"]; importsNet {
-				file := sourceFile{name: module.Relative(path), qualifier: qualifier, isInTestedPackage: isTested}
+			if imports["net"] != "" || imports["syscall"] != "" {
+				file := sourceFile{name: module.Relative(path), imports: imports, isInTestedPackage: isTested}
 				checks = append(checks, file.typeChecksIn(text)...)
 			}
 		}
@@ -119,9 +122,11 @@ func importsOf(text []byte) map[string]string {
 	return names
 }
 
-// A sourceFile is a file of the user's that imports package net under the name qualifier.
+// A sourceFile is a file of the user's.
 type sourceFile struct {
-	name, qualifier   string
+	name string
+	// imports is the result of importsOf.
+	imports           map[string]string
 	isInTestedPackage bool
 }
 
@@ -131,12 +136,12 @@ func (f sourceFile) typeChecksIn(text []byte) (checks []typeCheck) {
 	for _, declaration := range tree.Decls {
 		for node := range ast.Preorder(declaration) {
 			for _, checked := range typesCheckedBy(node) {
-				name := f.nameInNet(checked)
+				name := f.socketType(checked)
 				if name == "" {
 					continue
 				}
 				place := fmt.Sprintf("%s:%d", f.name, positions.Position(checked.Pos()).Line)
-				checks = append(checks, typeCheck{typeName: "*net." + name, place: place, test: f.testOf(declaration), isInTestedPackage: f.isInTestedPackage})
+				checks = append(checks, typeCheck{typeName: name, place: place, test: f.testOf(declaration), isInTestedPackage: f.isInTestedPackage})
 			}
 		}
 	}
@@ -171,19 +176,30 @@ func typesCheckedBy(node ast.Node) (types []ast.Expr) {
 	return nil
 }
 
-// nameInNet returns T for the type *net.T, and otherwise "".
-func (f sourceFile) nameInNet(checked ast.Expr) string {
+// socketType returns the name of a type if it is anySocket or a pointer to a type of package net, and otherwise "".
+func (f sourceFile) socketType(checked ast.Expr) string {
+	if f.nameIn("syscall", checked) == "Conn" {
+		return anySocket
+	}
 	pointer, isPointer := ast.Unparen(checked).(*ast.StarExpr)
 	if !isPointer {
 		return ""
 	}
-	switch named := ast.Unparen(pointer.X).(type) {
+	if name := f.nameIn("net", pointer.X); name != "" {
+		return "*net." + name
+	}
+	return ""
+}
+
+// nameIn returns T if an expression is the name T of an imported package, and otherwise "".
+func (f sourceFile) nameIn(importPath string, e ast.Expr) string {
+	switch named := ast.Unparen(e).(type) {
 	case *ast.Ident:
-		if f.qualifier == "." {
+		if f.imports[importPath] == "." {
 			return named.Name
 		}
 	case *ast.SelectorExpr:
-		if pkg, isName := named.X.(*ast.Ident); isName && pkg.Name == f.qualifier {
+		if pkg, isName := named.X.(*ast.Ident); isName && pkg.Name == f.imports[importPath] {
 			return named.Sel.Name
 		}
 	}

@@ -24,6 +24,9 @@ func moduleWithTypeChecks(t *testing.T) string {
 		"proxy/proxy_test.go": `package proxy
 			import . "net"
 			func TestDatagrams(t *testing.T) { if _, ok := c.(*UDPConn); ok {} }`,
+		"proxy/raw_test.go": `package proxy
+			import "syscall"
+			func TestOptions(t *testing.T) { if _, ok := c.(syscall.Conn); ok {} }`,
 		"tune/tune.go": `package tune
 			import stdnet "net"
 			func KeepAlive(c stdnet.Conn) { switch c.(type) { case nil, *stdnet.TCPConn, *net.UnixConn: } }`,
@@ -48,6 +51,7 @@ func TestATypeCheckCountsOnlyForTheConnectionsThatItMaySee(t *testing.T) {
 		"a server of a library":          {"TestA", wire.Remark{Kind: wire.LibraryConn, Subject: "*net.TCPConn"}, nil},
 		"a callback of the package":      {"TestA", wire.Remark{Kind: wire.LibraryConn, Subject: "*net.UnixConn"}, []string{"for *net.UnixConn at proxy/proxy.go:3"}},
 		"a subtest of the checking test": {"TestDatagrams/a", wire.Remark{Kind: wire.OwnConn, Subject: "*net.UDPConn"}, []string{"for *net.UDPConn at proxy/proxy_test.go:3"}},
+		"an interface of all sockets":    {"TestOptions", wire.Remark{Kind: wire.OwnConn, Subject: "*net.UDPConn"}, []string{"for syscall.Conn at proxy/raw_test.go:3"}},
 		"another test":                   {"TestA", wire.Remark{Kind: wire.OwnConn, Subject: "*net.UDPConn"}, nil},
 	} {
 		for _, end := range []wire.TestState{wire.Passed, wire.Failed, wire.Skipped} {
