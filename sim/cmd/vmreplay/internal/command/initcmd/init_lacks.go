@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/buildfiles"
@@ -48,9 +49,9 @@ var variableRead = regexp.MustCompile(`os\.(?:Getenv|LookupEnv)\("(\w+)"\)`)
 
 // unsetVariables returns the variables that tests and their envtest helpers read, and that neither env nor a wrapped Makefile has.
 func (s *InitSetup) unsetVariables(module string, files, env []string) (names []string) {
-	makefile := ""
+	var wordsOfMakefile []string
 	if len(s.Make.Targets) > 0 {
-		makefile = buildfiles.ReadMakeRules(module).Text
+		wordsOfMakefile = strings.FieldsFunc(buildfiles.ReadMakeRules(module).Text, isOutsideName)
 	}
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // the build reports a file that it cannot read
@@ -59,7 +60,7 @@ func (s *InitSetup) unsetVariables(module string, files, env []string) (names []
 		}
 		for _, found := range variableRead.FindAllSubmatch(text, -1) {
 			name := string(found[1])
-			isInMakefile := regexp.MustCompile(`\b` + name + `\b`).MatchString(makefile)
+			isInMakefile := slices.Contains(wordsOfMakefile, name)
 			if keyvalue.Last(env, name) == "" && !isInMakefile && name != "KUBEBUILDER_ASSETS" { // the simulation needs no servers
 				names = append(names, name)
 			}
@@ -67,6 +68,11 @@ func (s *InitSetup) unsetVariables(module string, files, env []string) (names []
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// isOutsideName reports whether a character cannot be part of a variable's name.
+func isOutsideName(c rune) bool {
+	return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c)
 }
 
 // ignoredInputs returns the ignored files and folders of the repository that some Go files may name, and that checkout lacks.
