@@ -47,6 +47,14 @@ func TestGateRejectsAnEmptyValueForItsPatches(t *testing.T) {
 	expect(t, []string{"gate", "--patches", ""}, exitBadInput, "found an empty value")
 }
 
+func TestACheckThatNeverAppliesLeavesTheGateWithoutAVerdict(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.applyPatch("01-retry-unknown-node.diff")
+	r.write("own-red.yaml", strings.Replace(impossibleScenario, "within: 2s", "ofWhen: 'pods().size() > 9', within: 2s", 1))
+	gate := []string{"gate", "--tree", r.dir, "--patches", filepath.Join(switchesPatches, "02-*.diff"), "--scenarios", "target-pod-not-created"}
+	expect(t, append(gate, "--scenarios", r.path("own-red.yaml")), exitInconclusive)
+}
+
 func TestNoRestrictionSilentlyDisablesACheck(t *testing.T) {
 	r := newSwitchesRepository(t)
 	r.applyPatch("01-retry-unknown-node.diff")

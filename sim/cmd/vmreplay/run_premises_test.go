@@ -62,6 +62,8 @@ func TestACheckThatNeverAppliedIsNeitherRedNorGreen(t *testing.T) {
 		answers(t, "run "+file, exitInconclusive, warning)
 		answers(t, "run --strict "+file, exitFailed, warning)
 	}
+	answers(t, "run green.yaml --budget 2 --jobs 1", exitInconclusive, warning)
+	answers(t, "run violated.yaml --budget 2 --jobs 1", exitFailed, "1 new finding")
 	answers(t, "run --strict meant.yaml", exitOK, "0 unexpected")
 	answers(t, "run violated.yaml", exitFailed, "red by c, d")
 	answers(t, "run --strict cut.yaml", exitFailed, "neither a check nor a controller")

@@ -21,6 +21,8 @@ type ScheduleOutcome struct {
 	Cause   cause.Cause
 	message string // the message of the failed check that Cause names
 	strays  bool   // the run lacks what Guided.Keeps asks for
+	// IsVacuous reports that the check which Cause names has failed because it never applied.
+	IsVacuous bool `json:",omitempty"`
 	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string
 	// Unplayed is true if the only problem was a timeline event that failed or never happened, or if the failure

@@ -277,7 +277,10 @@ func (p *Player) outcome(r *run.Result, s fault.Schedule) *ScheduleOutcome {
 		o.Unplayed = true
 	}
 	if o.Red {
-		o.Cause, o.message = p.analyzer.Cause(r), p.analyzer.FirstFailed(r).Message
+		first := p.analyzer.FirstFailed(r)
+		o.Cause = p.analyzer.Cause(r)
+		o.message = first.Message
+		o.IsVacuous = first.Vacuous
 		o.strays = p.keeps != nil && !p.keeps(r)
 	}
 	return o

@@ -54,6 +54,9 @@ type Options struct {
 	// EndsIfRed ends a search of one shard after the run without faults if that run has a new finding, or if FailsAsWritten reports
 	// that the scenario fails with its own deadlines.
 	EndsIfRed, FailsAsWritten bool
+	// NeverApplied names the checks that fail as the scenario is written only because they never apply. A run in which
+	// such a check still does not apply has not tested the code, so its failure is no finding.
+	NeverApplied []string
 	// ByMistake makes one finding of the causes that one change of a source tree would fix. It has the ID
 	// that "vmreplay try" gives it, and Found is called only for its first cause.
 	ByMistake bool
@@ -322,7 +325,8 @@ func (s *Search) record(number int, schedule fault.Schedule, o *ScheduleOutcome)
 	}
 	c.Decisions, c.Rules = union(c.Decisions, o.Reach.Points), union(c.Rules, o.Reach.Rules)
 	c.States, c.Judged = union(c.States, o.Reach.States), union(c.Judged, o.Reach.Judged)
-	if o.Red {
+	hasTestedNothing := o.IsVacuous && slices.Contains(s.o.NeverApplied, o.Cause.Check)
+	if o.Red && !hasTestedNothing {
 		r.Schedules.Red++
 		if known := s.failures[o.Cause.ID()]; known != nil {
 			known.runs++

@@ -162,6 +162,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 		limited, release := stop.After(ctx, s.For)
 		plain := s.runPlain(limited, plan.Cases[i])
 		starts[i].failsAsWritten = plain.failure != ""
+		starts[i].neverApplied = plain.neverApplied
 		err := strategy.Search(limited, &starts[i], &result)
 		release()
 		if err != nil {
@@ -224,6 +225,7 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 	o := s.OptionsFor(start)
 	o.EndsIfRed = s.FailOn == 0 && !s.UpdateBaseline // otherwise the command may pass, and must have searched
 	o.FailsAsWritten = start.failsAsWritten
+	o.NeverApplied = start.neverApplied
 	o.Memory = s.openMemory(start, result)
 	q := s.Query(start, o)
 	q.Lacks = result.AddMissing

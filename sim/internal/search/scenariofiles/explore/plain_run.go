@@ -25,6 +25,8 @@ type plainRun struct {
 	// failure says why the run fails, or is "". It leaves out the checks that fail with the search's deadlines too, because the
 	// search makes a finding of those, which a baseline can accept.
 	failure string
+	// neverApplied names the checks that fail only because they never applied. They leave no verdict, and are no failure.
+	neverApplied []string
 }
 
 // runPlain runs a scenario without added faults. Like the search's own first run, it may go on for a moment after ctx has ended.
@@ -44,6 +46,7 @@ func (s *Session) runPlain(ctx context.Context, c scenariofiles.PlannedRun) plai
 	if r.Status != run.Judged || !r.Red() || expectsRed {
 		return plain
 	}
+	plain.neverApplied = replay.NeverApplied(*plain.replayed)
 	o := c.Options(s.Seed)
 	o.Bound = s.Bound
 	relaxed := simulator.Run(s.T, c.Scenario, c.Variant, o)
@@ -52,7 +55,7 @@ func (s *Session) runPlain(ctx context.Context, c scenariofiles.PlannedRun) plai
 	}
 	found := slices.DeleteFunc(relaxed.Failed(), cause.IsAboutScenario)
 	for _, k := range r.Checks {
-		if !k.OK && !slices.Contains(found, k.Name) {
+		if !k.OK && !slices.Contains(found, k.Name) && !slices.Contains(plain.neverApplied, k.Name) {
 			first, _, _ := strings.Cut(k.Message, "\n")
 			plain.failure = fmt.Sprintf("%s: check %q fails without any added fault: %s; see vmreplay run %s --variant %s --seed %d%s",
 				k.Pos, k.Name, first, shellword.Quote(c.Scenario.Pos.File), c.Variant, r.Seed, c.Flags)

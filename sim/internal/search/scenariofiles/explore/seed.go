@@ -29,6 +29,8 @@ type Seed struct {
 	// programs identifies the binaries that run the scenario, and failsAsWritten reports that its plainRun has a failure.
 	programs       func() string
 	failsAsWritten bool
+	// neverApplied is that of its plainRun.
+	neverApplied []string
 }
 
 // digest returns the value of finding.Report.Source.

@@ -98,6 +98,7 @@ func (g *Gate) judge(p *scenariofiles.Plan, sets []string, runs []page.Run) (*Ga
 		runs[i].Variant = setOf[ItemOf(runs[i].Result)]
 	}
 	mustPass := g.applyExpectations(runs, p, len(sets) == 0)
+	withholdFailures(runs)
 	ownership, err := p.Subject.Judge(page.Results(withholdVerdicts(runs)), mustPass, g.AllowInert)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
@@ -60,6 +61,18 @@ func Untested(r similar.ScenarioReplay, seenFailing ...string) (reasons []string
 		}
 	}
 	return reasons
+}
+
+// NeverApplied returns the names of the checks that fail only because they never applied, and so leave the run without a verdict.
+func NeverApplied(r similar.ScenarioReplay) (names []string) {
+	warnings := Review(r).Warnings
+	for _, c := range r.Run.Checks {
+		isExcuse := func(w checklint.Warning) bool { return w.LeavesNoVerdict && w.Pos == c.Pos }
+		if !c.OK && c.Vacuous && slices.ContainsFunc(warnings, isExcuse) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }
 
 // withholdVerdicts marks the runs that go as expected, but have a warning that leaves no verdict. It returns its argument.
