@@ -21,7 +21,7 @@ type ScheduleOutcome struct {
 	Cause   cause.Cause
 	message string // the message of the failed check that Cause names
 	strays  bool   // the run lacks what Guided.Keeps asks for
-	// IsVacuous reports that the check which Cause names has failed because it never applied.
+	// IsVacuous reports that the checks of a red run have all failed only because they never applied.
 	IsVacuous bool `json:",omitempty"`
 	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string

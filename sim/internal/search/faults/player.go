@@ -277,10 +277,9 @@ func (p *Player) outcome(r *run.Result, s fault.Schedule) *ScheduleOutcome {
 		o.Unplayed = true
 	}
 	if o.Red {
-		first := p.analyzer.FirstFailed(r)
-		o.Cause = p.analyzer.Cause(r)
-		o.message = first.Message
-		o.IsVacuous = first.Vacuous
+		o.Cause, o.message = p.analyzer.Cause(r), p.analyzer.FirstFailed(r).Message
+		isViolated := func(c check.Result) bool { return !c.Vacuous && slices.Contains(failed, c.Name) }
+		o.IsVacuous = !slices.ContainsFunc(r.Checks, isViolated)
 		o.strays = p.keeps != nil && !p.keeps(r)
 	}
 	return o
