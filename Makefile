@@ -65,11 +65,12 @@ LINT_KEY := $(shell { $(GO) version; cat hack/tools/lint/go.sum; } | git hash-ob
 LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
 # $(call go-test,NAME,ARGUMENTS[,VARIABLES]) runs go test and saves the summary line for .ci/run. A skip that is
-# not nightly fails the target, and so does a run without tests. The linter runs go vet.
+# not nightly fails the target, and so does a run without tests. The linter runs go vet. The timeout only ends a hang: on two
+# slow cores, which it shares with all other tests, the package suitetest takes an hour.
 define go-test
 @mkdir -p $(RESULTS)
 status=0; $(3) $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json \
-  --raw-command -- $(GO) test -json $(GC_FLAG) -vet=off -timeout 60m $(2) | tee $(RESULTS)/$(1).log || status=$$?; \
+  --raw-command -- $(GO) test -json $(GC_FLAG) -vet=off -timeout 2h $(2) | tee $(RESULTS)/$(1).log || status=$$?; \
   grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
 @hack/ci/unexpected-skips.sh $(RESULTS)/$(1).json
 @! grep -q '^DONE 0 tests' $(RESULTS)/$(1).txt || { echo "$(1): expected tests to run, found none"; false; }

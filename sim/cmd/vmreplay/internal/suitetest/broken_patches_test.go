@@ -29,21 +29,29 @@ type breakage struct {
 	requiredOfGo, requiredOfEnvtest, addsCapability, savesTime sourceChange
 }
 
-var breakages = []breakage{{
+var notMatching = breakage{
 	verb:              "does not match",
 	requiredOfGo:      sourceChange{"src/database/sql/sql.go", "OpenDB(", "OpenPool("},
 	requiredOfEnvtest: sourceChange{"stubs/controller-runtime/pkg/internal/testing/process/process.go", "CheckFlag", "HasFlag"},
 	addsCapability:    sourceChange{"stubs/client-go/util/workqueue/rate_limiting_queue.go", "NewRateLimitingQueueWithConfig", "New"},
 	savesTime:         sourceChange{"stubs/json/json.go", "UnmarshalCaseSensitivePreserveInts", "Unmarshal"},
-}, {
+}
+
+var notCompiling = breakage{
 	verb:              "does not compile",
 	requiredOfGo:      sourceChange{"src/database/sql/sql.go", "OpenDB(c driver.Connector) *DB {", "OpenDB(connector driver.Connector) *DB { c := connector"},
 	requiredOfEnvtest: sourceChange{"stubs/controller-runtime/pkg/envtest/server.go", "useExistingCluster", "hasCluster"},
 	addsCapability:    sourceChange{"stubs/client-go/util/workqueue/rate_limiting_queue.go", "Name string", "Title string"},
 	savesTime:         sourceChange{"stubs/json/json.go", "[]byte", "string"},
-}}
+}
 
-func forEachBreakage(t *testing.T, test func(*testing.T, breakage)) {
+// forEachBreakage runs a test with both breakages at night, and otherwise with the one that is given. The commands treat the
+// two alike, and TestOneBrokenPatchOfEachClass in package build covers each class of patch with both.
+func forEachBreakage(t *testing.T, isNight bool, ofGate breakage, test func(*testing.T, breakage)) {
+	breakages := []breakage{ofGate}
+	if isNight {
+		breakages = []breakage{notMatching, notCompiling}
+	}
 	for _, b := range breakages {
 		t.Run(b.verb, func(t *testing.T) { test(t, b) })
 	}
@@ -63,7 +71,7 @@ func expectNone(t *testing.T, output string, texts ...string) {
 var blameOfTheUser = []string{"not build", "patch set", "skipped"}
 
 func TestBrokenPatchThatGoRequires(t *testing.T) {
-	forEachBreakage(t, func(t *testing.T, b breakage) {
+	forEachBreakage(t, night.Enabled(), notMatching, func(t *testing.T, b breakage) {
 		p := newStubbedProject(t)
 		change := buildtest.Replacing(b.requiredOfGo.old, b.requiredOfGo.replacement)
 		t.Setenv("GOTOOLCHAIN", "local")
@@ -81,7 +89,7 @@ func TestAnUnsupportedGoGivesWayToASupportedToolchain(t *testing.T) {
 	if !night.Enabled() {
 		t.Skip("nightly: downloads a toolchain, and compiles its standard library")
 	}
-	forEachBreakage(t, func(t *testing.T, b breakage) {
+	forEachBreakage(t, night.Enabled(), notMatching, func(t *testing.T, b breakage) {
 		change := buildtest.Replacing(b.requiredOfGo.old, b.requiredOfGo.replacement)
 		goroot := buildtest.ChangedGo(t, map[string]func(string) string{b.requiredOfGo.file: change})
 		dir := moduleWithTests(t, map[string]string{"sound": ""})
@@ -125,7 +133,7 @@ func TestFIPSModeIsRefused(t *testing.T) {
 }
 
 func TestBrokenPatchThatEnvtestRequires(t *testing.T) {
-	forEachBreakage(t, func(t *testing.T, b breakage) {
+	forEachBreakage(t, night.Enabled(), notCompiling, func(t *testing.T, b breakage) {
 		p := newStubbedProject(t, b.requiredOfEnvtest)
 		cause := "vmreplay's required patch envtest-servers " + b.verb
 		for _, command := range []string{testSuite, searchSuite} {
@@ -149,7 +157,7 @@ func TestBrokenPatchThatEnvtestRequires(t *testing.T) {
 }
 
 func TestBrokenPatchThatAddsACapability(t *testing.T) {
-	forEachBreakage(t, func(t *testing.T, b breakage) {
+	forEachBreakage(t, night.Enabled(), notCompiling, func(t *testing.T, b breakage) {
 		p := newStubbedProject(t, b.addsCapability)
 		warning := "^warning: vmreplay's patch work-queue " + b.verb + " .* is left out, so work queues are not traced"
 		const lack = "lacks the capability queue-tracing"
@@ -168,7 +176,7 @@ func TestBrokenPatchThatAddsACapability(t *testing.T) {
 }
 
 func TestBrokenPatchThatSavesTime(t *testing.T) {
-	forEachBreakage(t, func(t *testing.T, b breakage) {
+	forEachBreakage(t, night.Enabled(), notMatching, func(t *testing.T, b breakage) {
 		p := newStubbedProject(t, b.savesTime)
 		warning := "^warning: vmreplay's patch kubernetes-json " + b.verb + " .* is left out, so runs are slower"
 		for _, command := range []string{testSuite + " --strict", searchSuite, runMain + " --strict", diffOperator} {
