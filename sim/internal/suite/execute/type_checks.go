@@ -40,8 +40,10 @@ func (c typeCheck) affects(test wire.Test, remarks []wire.Remark) bool {
 		return false
 	}
 	return slices.ContainsFunc(remarks, func(r wire.Remark) bool {
-		isSeen := r.Kind == wire.OwnConn || r.Kind == wire.LibraryConn && c.isInTestedPackage
-		return isSeen && (c.typeName == r.Subject || c.typeName == anySocket)
+		comesByCallback := r.Kind == wire.LibraryConn && c.isInTestedPackage
+		isSeen := r.Kind == wire.OwnConn || comesByCallback
+		hasCheckedType := c.typeName == r.Subject || c.typeName == anySocket
+		return isSeen && hasCheckedType
 	})
 }
 

@@ -40,7 +40,8 @@ func valuesOfLines(text string) []lineValue {
 // A lineContent collects what the lines of a text say.
 type lineContent struct {
 	values []lineValue
-	// dataKeys holds the keys that are not the names of fields, such as the tokens in a table of users.
+	// dataKeys holds the keys that may be credentials themselves, such as the tokens in a table of users. Other keys stay
+	// readable, because the objects of a report have the same fields as the configuration files in Secrets.
 	dataKeys []lineValue
 }
 
@@ -59,7 +60,7 @@ func (c *lineContent) read(key, text string) {
 			end = strings.IndexByte(text, '=') + 1 // the match has the first letter of the value too
 		}
 		name := m[1] + m[2] + m[3]
-		if isData(name) {
+		if isLikeToken(name) {
 			c.dataKeys = append(c.dataKeys, lineValue{value: name})
 		}
 		c.read(name, text[end:])
@@ -70,10 +71,4 @@ func (c *lineContent) read(key, text string) {
 	if hasWord && !armour.MatchString(value) {
 		c.values = append(c.values, lineValue{key, value})
 	}
-}
-
-// isData reports whether a key may be a credential itself. Other keys stay readable, because the objects of a report have the
-// same fields as the configuration files in Secrets.
-func isData(key string) bool {
-	return len(key) >= minUnique && digits.MatchString(key)
 }

@@ -138,8 +138,12 @@ func mayBeOwn(value string) bool {
 		isShort := isWord || len(value) < minInBinary
 		return mayBeCompiled(value) && isShort
 	}
-	isLikeToken := len(value) >= minUnique && digits.MatchString(value)
-	return mayBeCompiled(value) && !isLikeToken
+	return mayBeCompiled(value) && !isLikeToken(value)
+}
+
+// isLikeToken reports whether a text is long and has a digit, as most tokens do and few words or names of fields.
+func isLikeToken(text string) bool {
+	return len(text) >= minUnique && digits.MatchString(text)
 }
 
 // lookUp completes isOwn. secrets holds all secrets in the order in which they were learned.

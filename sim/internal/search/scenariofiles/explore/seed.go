@@ -29,7 +29,7 @@ type Seed struct {
 	// programs identifies the binaries that run the scenario, and failsAsWritten reports that its plainRun has a failure.
 	programs       func() string
 	failsAsWritten bool
-	// neverApplied is that of its plainRun.
+	// neverApplied names the checks that fail without added faults only because they never applied.
 	neverApplied []string
 }
 
