@@ -28,7 +28,9 @@ func (c Invocation) AsControl(tests []wire.Test) Invocation {
 func (r *SuiteResult) ControlVerdicts() map[wire.Test]bool {
 	passes := map[wire.Test]bool{}
 	for _, test := range r.ControlPasses {
-		passes[test] = true
+		if !slices.Contains(r.MissedTimers, test) {
+			passes[test] = true
+		}
 	}
 	for _, f := range r.Failures {
 		passes[f.Test] = false

@@ -92,6 +92,8 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			used.ListsAll = true
 		case e.HasTimedWork:
 			r.TimedWork = append(r.TimedWork, e.Test)
+		case e.HasMissedTimer:
+			r.MissedTimers = append(r.MissedTimers, e.Test)
 		case e.MayUseDate:
 			r.MayUseDate = append(r.MayUseDate, e.Test)
 		case e.Refusal != "":

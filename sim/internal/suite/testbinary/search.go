@@ -50,7 +50,6 @@ func installSearch(h *host, s *wire.SearchSettings, l *queues.LoopWatch) {
 	if !s.AsPlain {
 		h.resync = queues.InstallResync(s, h.queues)
 		l.PollRarely()
-		machine.BePatientWithPrograms()
 		h.crds = crdFolder(s.Folder)
 		crdsAsProtobuf = true
 	}

@@ -143,9 +143,7 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		if s.Search != nil {
 			installSearch(h, s.Search, loops)
 		}
-		if s.Search == nil || s.Search.AsPlain {
-			timedwork.MarkOwnTimers()
-		}
+		paceTimers(&s)
 		h.workMeter = timedwork.Install(h.scopes, entries, s.Computing)
 		if s.PrivateFiles {
 			machine.RefusePrograms(func(program string) { h.note(wire.GuestEvent{RefusedProgram: program}) })
@@ -292,4 +290,16 @@ func (h *host) progress(p wire.TestProgress) {
 		p.Runner = h.scopes.GoTest()
 	}
 	h.note(wire.GuestEvent{Progress: &p})
+}
+
+// paceTimers decides whether the user's timers fire while a quick program runs. They wait in a search, whose run without faults
+// reports them, and they fire in the control run that checks such a report. It must follow the hooks of a search.
+func paceTimers(s *wire.BinarySettings) {
+	isOfSearch := s.Search != nil && !s.Search.AsPlain
+	if isOfSearch && s.Computing != wire.ChargesComputing {
+		machine.BePatientWithPrograms()
+	}
+	if !isOfSearch || s.Computing != wire.IgnoresComputing {
+		timedwork.MarkOwnTimers()
+	}
 }

@@ -15,7 +15,7 @@ func TestTheSimulatedClockDecidesNoVerdict(t *testing.T) {
 	}
 	const computing = `in .*timedwork after vmreplay has let its computing take no time`
 	run("-test.run=DurationIsRecorded").expect(exitInconclusive, `TestDurationIsRecorded fails `+computing)
-	for _, test := range []string{"TestBrokenBudget", "TestBrokenContext", "TestBrokenTimer"} {
+	for _, test := range []string{"TestBrokenBudget", "TestBrokenContext", "TestBrokenTimer", "TestBrokenFlag"} {
 		run("-test.run="+test).expect(exitInconclusive, test+` passes `+computing)
 	}
 	report := filepath.Join(t.TempDir(), "report.json")
@@ -35,8 +35,13 @@ func TestTheSimulatedClockDecidesNoVerdict(t *testing.T) {
 }
 
 func TestTheClockDecidesNoVerdictOfASearch(t *testing.T) {
-	simulatedPackage(t, "./testdata/timedwork", "--budget=1", "-run=DurationIsRecorded|BrokenBudget").
+	search := func(tests string) testRun {
+		return simulatedPackage(t, "./testdata/timedwork", "--budget=1", "-run="+tests)
+	}
+	search("DurationIsRecorded|BrokenBudget").
 		expect(exitInconclusive, `TestDurationIsRecorded`, `"TestBrokenBudget" passes after vmreplay has let its computing take no time`)
+	search("BrokenWaitForProgram").
+		expect(exitInconclusive, `"TestBrokenWaitForProgram" passes after vmreplay has let its started programs and its computing take no time`)
 }
 
 func TestTheTimeOfDayDecidesNoVerdict(t *testing.T) {

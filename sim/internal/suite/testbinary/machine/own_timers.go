@@ -20,17 +20,24 @@ var ownTimers struct {
 	next int
 }
 
-// NoteOwnTimer takes the ID of a timer or ticker that the user's code has set. It fires on time even while a quick program runs.
+// heldOwnTimers grows whenever a search keeps a timer of the user's code waiting although it is due. A search does that for a
+// quick program, because its runs must not depend on whether the program or the timer comes first.
+var heldOwnTimers int
+
+// HeldOwnTimers returns a number that grows while a program outruns a timer which would have fired in a plain run.
+func HeldOwnTimers() int { return heldOwnTimers }
+
+// NoteOwnTimer takes the ID of a timer or ticker that the user's code has set. In a plain run, it fires on time even while a
+// quick program runs.
 func NoteOwnTimer(id *int64) {
 	ownTimers.ids[ownTimers.next] = id
 	ownTimers.next = (ownTimers.next + 1) % len(ownTimers.ids)
 }
 
-// isOwnTimer reports whether the user's code has set a timer, or sleeps until it fires. In a search it is always false, because
-// the runs of a search must not depend on whether a quick program or a timer comes first.
+// isOwnTimer reports whether the user's code has set a timer, or sleeps until it fires.
 func isOwnTimer(t bubble.PendingTimer) bool {
 	switch {
-	case patience == patienceOfSearch, t.Kind == bubble.EngineTimer:
+	case t.Kind == bubble.EngineTimer:
 		return false
 	case t.Sleeper != nil:
 		return sleepsInOwnCode(t.Sleeper)

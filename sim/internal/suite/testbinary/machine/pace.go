@@ -131,8 +131,12 @@ func (p *pace) mayFire(s programState, t bubble.PendingTimer) bool {
 	switch {
 	case s.elapsed < placed.due:
 		return false
-	case s.isSlow, s.isTalking, t.Kind == bubble.CallingTimer, placed.isOwn:
+	case s.isSlow, s.isTalking, t.Kind == bubble.CallingTimer:
 		return true
+	case placed.isOwn && patience == patienceOfPlainRun:
+		return true
+	case placed.isOwn:
+		heldOwnTimers++
 	}
 	return t.Kind == bubble.WakingTimer && s.elapsed-placed.firstSeen >= quickProgramsPerWait*patience
 }

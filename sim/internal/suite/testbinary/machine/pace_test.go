@@ -152,10 +152,23 @@ func TestOwnTimersAreTheLatestNotedOnes(t *testing.T) {
 	if !isOwnTimer(timer) {
 		t.Error("expected the noted timer to be an own one")
 	}
+}
+
+func TestASearchCountsTheOwnTimersThatAQuickProgramOutruns(t *testing.T) {
 	BePatientWithPrograms()
 	defer func() { patience = patienceOfPlainRun }()
-	if isOwnTimer(timer) {
-		t.Error("expected no own timer in a search")
+	c := newPacedClock()
+	c.set(bubble.WakingTimer, 7*ms)
+	c.set(bubble.WakingTimer, 40*ms).isOwn = true
+	before := HeldOwnTimers()
+	c.runProgram(30*ms, nil)
+	if HeldOwnTimers() != before {
+		t.Error("expected the timer of a library not to count")
+	}
+	c.runProgram(30*ms, nil)
+	expectStillClock(t, c)
+	if HeldOwnTimers() == before {
+		t.Error("expected the own timer to count")
 	}
 }
 

@@ -34,6 +34,8 @@ type testWork struct {
 	// hidden is the CPU time that the readings of test files have missed. It adds up, because a loop may read the clock in each pass.
 	hidden  time.Duration
 	isHeavy bool
+	// heldTimers is machine.HeldOwnTimers at the start of the test.
+	heldTimers int
 }
 
 // hiddenAt returns the work that a new reading would miss.

@@ -140,14 +140,18 @@ func (m *WorkMeter) Observe(test *testscope.StartedTest) {
 		return
 	}
 	for len(m.tests) <= test.Index {
-		m.tests = append(m.tests, testWork{})
+		m.tests = append(m.tests, testWork{heldTimers: machine.HeldOwnTimers()})
 	}
 	if !test.HasEnded {
 		return
 	}
 	m.checkTimersDuring(test.Index)
+	if m.charges && m.timers.hasMissed(test.Index) {
+		m.report(wire.JournalEntry{Test: test.Test, HasMissedTimer: true})
+	}
 	hasBeatenTimer := m.timers.endTest(test.Index)
-	if hasBeatenTimer || m.tests[test.Index].isHeavy {
+	hasHeldTimer := machine.HeldOwnTimers() > m.tests[test.Index].heldTimers
+	if hasBeatenTimer || hasHeldTimer || m.tests[test.Index].isHeavy {
 		m.report(wire.JournalEntry{Test: test.Test, HasTimedWork: true})
 	}
 	if m.hasReadClock && m.isCheapToRepeat() {

@@ -82,6 +82,23 @@ func TestWhichTimersATestHasBeaten(t *testing.T) {
 	}
 }
 
+func TestWhichTimersAControlRunMisses(t *testing.T) {
+	for name, c := range map[string]struct {
+		worked              time.Duration
+		callsFunction, want bool
+	}{
+		"a function that comes far too late":   {worked: 50 * ms, callsFunction: true, want: true},
+		"a function that comes almost in time": {worked: 11 * ms, callsFunction: true},
+		"a channel":                            {worked: 50 * ms},
+	} {
+		p := &pendingTimers{checked: at(0, 0)}
+		p.add(timeLimit{test: 1, set: at(0, 0), length: 10 * ms, firedAt: new(int64), callsFunction: c.callsFunction})
+		p.overrun(at(0, c.worked), 1)
+		hooktest.ExpectEqual(t, name+", for another test", p.hasMissed(2), false)
+		hooktest.ExpectEqual(t, name, p.hasMissed(1), c.want)
+	}
+}
+
 func TestALoopOfTimersDisplacesNoOverrunOne(t *testing.T) {
 	p := &pendingTimers{checked: at(0, 0)}
 	p.add(timeLimit{set: at(0, 0), length: 10 * ms, firedAt: new(int64)})

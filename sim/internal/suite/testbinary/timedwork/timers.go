@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/machine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/testscope"
 )
 
 // maxTimers bounds the timers that the meter follows, because a loop may set one in each pass. The oldest is dropped first.
@@ -23,8 +24,20 @@ type timeLimit struct {
 	firedAt     *int64
 	firedBefore int64
 	isOfContext bool
+	// callsFunction reports a timer of time.AfterFunc that may limit the work of a test.
+	callsFunction bool
 	// isOverrun reports that the process has computed for longer than the timer's length before the timer was due.
 	isOverrun bool
+	// isLate is the result of isLateAfter for that work. isMissed reports that the timer had still not fired at its end.
+	isLate, isMissed bool
+}
+
+// isLateAfter reports whether some work, in which the meter could not fire the timer, has ended long after the timer was due.
+// That matters only for a function, which may set an atomic variable that the test has read meanwhile. The meter gets to fire
+// any other timer in time, because a test cannot see a channel or a context without calling a hook.
+func (l *timeLimit) isLateAfter(worked time.Duration) bool {
+	tolerance := min(max(l.length, heavyIfMeasured), heavyOtherwise)
+	return l.callsFunction && worked-l.length >= tolerance
 }
 
 func (l *timeLimit) hasFired() bool { return *l.firedAt != l.firedBefore }
@@ -59,7 +72,17 @@ func (m *WorkMeter) setTimer(c clockCaller, length time.Duration, firedAt *int64
 	if !c.limitsTime || length <= 0 {
 		return
 	}
-	m.timers.add(timeLimit{test: m.currentTest(), set: m.now(), length: length, firedAt: firedAt, firedBefore: *firedAt, isOfContext: c.isOfContext})
+	// Beside a cluster, the simulator's own work would make the timers of controllers seem missed.
+	mayLimitTest := c.isInTestFile || !testscope.LinksEnvtest
+	m.timers.add(timeLimit{
+		test:          m.currentTest(),
+		set:           m.now(),
+		length:        length,
+		firedAt:       firedAt,
+		firedBefore:   *firedAt,
+		isOfContext:   c.isOfContext,
+		callsFunction: c.isAfterFunc && mayLimitTest,
+	})
 }
 
 func (p *pendingTimers) add(l timeLimit) {
@@ -100,6 +123,8 @@ func (p *pendingTimers) overrun(now instant, test int) (hidden time.Duration) {
 		wasPending := !l.isOverrun && !l.isDueAt(p.checked.clock)
 		if wasPending && worked > max(l.length, heavyIfMeasured) {
 			l.isOverrun = true
+			l.isLate = l.isLateAfter(worked)
+			l.isMissed = l.isLate && !l.hasFired()
 			l.test = cmp.Or(l.test, test)
 			hidden = max(hidden, now.hiddenSince(l.set))
 		}
@@ -109,11 +134,16 @@ func (p *pendingTimers) overrun(now instant, test int) (hidden time.Duration) {
 	return hidden
 }
 
+// hasMissed reports whether the function of a timer has come too late for a test, even in a control run.
+func (p *pendingTimers) hasMissed(test int) bool {
+	return slices.ContainsFunc(p.limits, func(l timeLimit) bool { return l.test == test && l.isMissed })
+}
+
 // endTest forgets the limits of a test, and reports whether the test has met one only because computing is free. A timer that
-// has fired anyway was the interval of a poll, unless it belongs to a context.
+// has fired anyway was the interval of a poll, unless it belongs to a context or calls a function late.
 func (p *pendingTimers) endTest(test int) (hasBeatenTimer bool) {
 	for _, l := range p.limits {
-		isLimit := l.isOfContext || !l.hasFired()
+		isLimit := l.isOfContext || l.isLate || !l.hasFired()
 		if l.test == test && l.isOverrun && isLimit {
 			hasBeatenTimer = true
 		}

@@ -37,6 +37,9 @@ type JournalEntry struct {
 	ListsVariables bool `json:",omitempty"`
 	// HasTimedWork is written at the end of a test that has timed heavy work, if the run has WatchesComputing.
 	HasTimedWork bool `json:",omitempty"`
+	// HasMissedTimer is written at the end of a test, if the run has ChargesComputing and still could not call the function of
+	// a timer in time, because the test's work has called no hook.
+	HasMissedTimer bool `json:",omitempty"`
 	// MayUseDate is written at the end of a test, if the run has WatchesComputing, the user's code has read the clock by then, and
 	// the run has no cluster and has been cheap so far.
 	MayUseDate bool `json:",omitempty"`
