@@ -20,8 +20,8 @@
 // then a short search of the finding's test.
 //
 // A failure there counts only if it is the same race. Two faults are the same if the change maps their source lines onto each
-// other: the line of a request with its caller, or the go statement of a goroutine. A line that the change removes stands for at
-// most one line that it adds, so an edited line keeps its old race, and a second line beside it is new.
+// other: the line of a request or of a go statement, with its caller. A line that the change removes stands for at most one line
+// that it adds, so an edited line keeps its old race, and a second line beside it is new.
 //
 // If the base's own tests lack a race that needs an injected error, the base's code runs with the tests of the working tree, and a
 // race that shows there is old. If those tests need the new code, the base's own tests get the error wherever they make the same

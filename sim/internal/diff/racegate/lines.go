@@ -112,7 +112,16 @@ func lineAt(lines []string, number int) string {
 
 // keepsPlace reports whether the change has left a place of the base alone, and whether that is a given place of the working tree.
 func (m *lineMap) keepsPlace(inBase, inHead codePlace) bool {
-	return inBase.action == inHead.action && slices.EqualFunc(inBase.lines, inHead.lines, m.isKept)
+	if inBase.action != inHead.action {
+		return false
+	}
+	if inHead.action != runsGoroutine {
+		return slices.EqualFunc(inBase.lines, inHead.lines, m.isKept)
+	}
+	// Only the start of a goroutine has the callers of its go statement. A later point stands for a start by any unchanged caller.
+	common := min(len(inBase.lines), len(inHead.lines))
+	hasChangedCaller := slices.ContainsFunc(inBase.lines[common:], m.isGone) || slices.ContainsFunc(inHead.lines[common:], m.isNew)
+	return !hasChangedCaller && slices.EqualFunc(inBase.lines[:common], inHead.lines[:common], m.isKept)
 }
 
 // mayReplace reports whether the change may have made one place of another: by editing or moving its lines, or by giving its

@@ -58,7 +58,8 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 		}
 	}
 	if lacks, err := j.lacksGoroutines(ctx, pair, r.Race); err != nil || lacks {
-		at := pair.race.goroutines()[0].lines[0]
+		lines := pair.race.goroutines()[0].lines
+		at := lines[slices.IndexFunc(lines, e.lines.isNew)]
 		return sighting{presence: finding.Absent, evidence: fmt.Sprintf("its test does not have the goroutine of %s", at)}, err
 	}
 	if j.failedBy != "" {
@@ -78,7 +79,7 @@ func (j *suiteJudge) look(ctx context.Context, e *earlierSuite, race *races.Race
 // find it. renamed is the race with the names that its tests have there.
 func (j *suiteJudge) lacksGoroutines(ctx context.Context, pair racePair, renamed *races.Race) (bool, error) {
 	stalled := pair.race.goroutines()
-	isAtOldLine := func(site faultSite) bool { return !pair.earlier.lines.isNew(site.lines[0]) }
+	isAtOldLine := func(site faultSite) bool { return !slices.ContainsFunc(site.lines, pair.earlier.lines.isNew) }
 	if len(stalled) == 0 || !pair.race.Schedule.HasOnlyStalls() || slices.ContainsFunc(stalled, isAtOldLine) {
 		return false, nil
 	}

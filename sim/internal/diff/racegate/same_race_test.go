@@ -105,3 +105,31 @@ func load() { lock() }
 		}
 	}
 }
+
+func TestAGoroutineOfAHelperIsOldOnlyForAnOldCaller(t *testing.T) {
+	module := func(code string) suite.Module {
+		return suite.Module{Dir: testfiles.New(t, map[string]string{"p.go": code})}
+	}
+	lines := newLineMap(module("go work()\nlater(a)\n"), module("go work()\nlater(a)\nlater(b)\n"))
+	goroutine := func(numbers ...int) codePlace {
+		p := codePlace{action: runsGoroutine}
+		for _, line := range numbers {
+			p.lines = append(p.lines, wire.StackLine{File: "p.go", Line: line})
+		}
+		return p
+	}
+	for name, c := range map[string]struct {
+		inBase, inHead codePlace
+		want           bool
+	}{
+		"the old start":                   {goroutine(1, 2), goroutine(1, 2), true},
+		"the new start":                   {goroutine(1, 2), goroutine(1, 3), false},
+		"the old start and a later point": {goroutine(1), goroutine(1, 2), true},
+		"the new start and a later point": {goroutine(1), goroutine(1, 3), false},
+		"a later point and the old start": {goroutine(1, 2), goroutine(1), true},
+	} {
+		if got := lines.keepsPlace(c.inBase, c.inHead); got != c.want {
+			t.Errorf("%s: expected %v, found %v", name, c.want, got)
+		}
+	}
+}

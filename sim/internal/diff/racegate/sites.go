@@ -126,8 +126,12 @@ func outsideTests(stack []wire.StackLine) []wire.StackLine {
 	return slices.DeleteFunc(slices.Clone(stack), wire.StackLine.InTestFile)
 }
 
-// placeOfGoroutine names a goroutine by its go statement. If a test or a library has started the goroutine, its line is the first one
-// of the outermost function of the code under test that it runs, such as a Reconcile or the argument of WaitGroup.Go.
+// maxStartLines is how many lines tell the starts of two goroutines apart: the go statement, which may be in a helper, and its callers.
+const maxStartLines = 3
+
+// placeOfGoroutine names a goroutine by its go statement, and the start of a goroutine by that statement's callers too. If a test or
+// a library has started the goroutine, its line is the first one of the outermost function of the code under test that it runs,
+// such as a Reconcile or the argument of WaitGroup.Go.
 func placeOfGoroutine(module suite.Module, p *wire.SyncPlace) codePlace {
 	at := func(line wire.StackLine) codePlace {
 		return codePlace{action: runsGoroutine, lines: []wire.StackLine{line}}
@@ -135,7 +139,7 @@ func placeOfGoroutine(module suite.Module, p *wire.SyncPlace) codePlace {
 	own := outsideTests(p.Stack)
 	switch creator := outsideTests(module.OwnLines([]wire.StackLine{p.Creator})); {
 	case p.Verb == wire.SyncStart && len(own) > 0: // the stack is that of the go statement
-		return at(own[0])
+		return codePlace{action: runsGoroutine, lines: own[:min(len(own), maxStartLines)]}
 	case p.Verb == wire.SyncStart:
 	case len(creator) > 0 && isInModule(module, creator[0].File):
 		return at(creator[0])

@@ -89,6 +89,15 @@ func TestASecondGoroutineOfOneFunctionIsANewRace(t *testing.T) {
 	})
 }
 
+func TestANewCallerOfAHelperThatStartsAGoroutineIsANewRace(t *testing.T) {
+	c := shelfRepository(t)
+	c.edit("store/store.go", "go s.fill()", "s.fillLater()")
+	c.edit("store/store.go", "func (s *Shelf) label()", "func (s *Shelf) fillLater() { go s.fill() }\n\nfunc (s *Shelf) label()")
+	c.commit()
+	c.edit("store/store.go", "s.label()\n", "if size == 2 {\n\t\ts.fillLater()\n\t\treturn s\n\t}\n\ts.label()\n")
+	c.gate(exitFailed, `^1\. "TestShelf/2" fails`, `its test does not have the goroutine of store/store.go:14`)
+}
+
 // moveTestToChecks moves the test of the shelf to a package that has a test already, and renames it.
 func (c gatedRepository) moveTestToChecks() {
 	write(c.t, c.module(), map[string]string{"checks/other_test.go": "package checks\n\nimport \"testing\"\n\nfunc TestOther(*testing.T) {}\n"})
