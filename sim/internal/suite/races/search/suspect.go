@@ -84,8 +84,11 @@ func (s *suspect) excuseAsSequel() races.Failed {
 func (s *suspect) asRoundFailure() races.RoundFailure {
 	return races.RoundFailure{
 		Test: s.Test.Test, Failure: s.Test.Failure, Schedule: s.Schedule,
-		Needs:   slices.Concat(s.Test.Parents, s.Group),
-		Faulted: &suite.TestRun{Test: s.Test.Test, Faults: s.Test.Faults, Stalls: s.Test.Stalls, Operations: s.faulted},
+		Needs: slices.Concat(s.Test.Parents, s.Group),
+		Faulted: &suite.TestRun{
+			Test: s.Test.Test, Faults: s.Test.Faults, Stalls: s.Test.Stalls, Operations: s.faulted,
+			Clock: s.Test.Clock, Digits: s.Test.Digits, LateStart: s.Test.LateStart,
+		},
 	}
 }
 
