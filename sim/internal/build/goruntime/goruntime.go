@@ -49,6 +49,7 @@ var Patches = []*patch.Patch{
 	fileTimes,
 	certificateDates,
 	contextChecks,
+	calendarReads,
 	profilers,
 	rsaKeys,
 	jsonCache,

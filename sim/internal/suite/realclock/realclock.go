@@ -4,7 +4,8 @@
 // test, and one that has passed after timing heavy work, therefore runs again in a control run without these differences. If the
 // two runs disagree, the test gets a lack, and so has no verdict. The control run gives none either, because it cannot be repeated.
 //
-// A pass that may depend on the time of day alone gets a control run only if that run is cheap.
+// A pass that may depend on the time of day alone gets a control run only if the code has asked for an hour or a day, or if
+// that run is cheap.
 package realclock
 
 import (

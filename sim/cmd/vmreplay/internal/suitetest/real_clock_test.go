@@ -52,6 +52,7 @@ func TestTheTimeOfDayDecidesNoVerdict(t *testing.T) {
 	}
 	today().expect(exitInconclusive, `TestTokenIsValid fails .* at the present time of day: pass --date now`)
 	today("-skip=Token").expect(exitInconclusive, `TestBrokenLease passes .* at the present time of day: pass --date now`)
+	today("-run=Window").expect(exitInconclusive, `TestBrokenWindow passes .* at the present time of day: pass --date now`)
 	today("--date=now", "-skip=Lease").expect(exitOK)
 	today("--date=2021-06-01").expect(exitFailed)
 }

@@ -3,6 +3,7 @@ package timedwork
 import (
 	"iter"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/stacks"
@@ -16,6 +17,8 @@ type clockCaller struct {
 	isInTestFile       bool
 	// seesReading is false for a reading that the program never gets, such as that of context.WithTimeout.
 	seesReading bool
+	// seesCalendar reports a call of one of the calendarMethods.
+	seesCalendar bool
 	// measures reports a call of time.Since or time.Until.
 	measures    bool
 	isOfContext bool
@@ -76,6 +79,9 @@ func framesAt(pcs []uintptr) iter.Seq[runtime.Frame] {
 	}
 }
 
+// calendarMethods are the methods that call onCalendar. AddDate calls some of them too, but shows the program no time of day.
+var calendarMethods = []string{"time.Time.Clock", "time.Time.Date", "time.Time.Day", "time.Time.Hour", "time.Time.Truncate"}
+
 // describeCaller takes a stack that begins with the frames of the hook.
 func describeCaller(stack iter.Seq[runtime.Frame]) (c clockCaller) {
 	wrappers := 0
@@ -86,6 +92,7 @@ func describeCaller(stack iter.Seq[runtime.Frame]) (c clockCaller) {
 		case isBelowCaller && wrappers == 0:
 			c.measures = f.Function == "time.Since" || f.Function == "time.Until"
 			c.seesReading = c.measures || f.Function == "time.Now"
+			c.seesCalendar = slices.Contains(calendarMethods, f.Function)
 			c.isOfContext = pkg == "context"
 			c.isAfterFunc = f.Function == "time.AfterFunc"
 		case stacks.IsWrittenByUser(f):

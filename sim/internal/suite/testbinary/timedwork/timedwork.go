@@ -7,7 +7,8 @@
 // Work that nothing times stays free in the control run too. Otherwise the garbage collector would stall goroutines at random,
 // and a test with a race would fail in one run and pass in the other.
 //
-// The package also reports the early tests of a suite without a cluster whose results may depend on the time of day.
+// The package also reports the tests whose results may depend on the time of day: those that follow a look at the hour or the
+// day, and the early ones of a suite without a cluster, which are cheap to repeat.
 package timedwork
 
 import (
@@ -36,6 +37,11 @@ var onSync func(operation int, object unsafe.Pointer) (stall time.Duration)
 //go:linkname onContextCheck context.vmreplayOnErr
 var onContextCheck func()
 
+// onCalendar is called when the program asks a time.Time for its hour or its day.
+//
+//go:linkname onCalendar time.vmreplayOnCalendar
+var onCalendar func()
+
 // A WorkMeter compares the CPU time of timed work with the virtual time that has passed meanwhile.
 //
 // What a plain run measures depends on the machine, so the measurement must not affect the run. The meter therefore reports
@@ -47,8 +53,10 @@ type WorkMeter struct {
 	report  func(wire.JournalEntry)
 	// hasReadClock reports that the user's code has seen a reading of the clock. It may have stored the reading for any later test.
 	hasReadClock bool
-	cpu          cpuClock
-	callers      callerCache
+	// hasReadCalendar reports that the user's code has asked for the hour or the day of some time, as it does for a maintenance window.
+	hasReadCalendar bool
+	cpu             cpuClock
+	callers         callerCache
 	// tests holds a record for each test, by its index. The first one is for what runs outside the tests.
 	tests  []testWork
 	timers pendingTimers
@@ -78,6 +86,7 @@ func Install(scopes *testscope.TestScopes, entries *journal.JournalFile, mode wi
 	m := newMeter(scopes, mode, entries.Write)
 	m.hookReadings()
 	m.hookTimers()
+	m.hookCalendar()
 	if m.charges {
 		m.hookWaits()
 		machine.CountQuickPrograms()
@@ -114,6 +123,21 @@ func (m *WorkMeter) hookTimers() {
 			m.setTimer(m.callers.current(), length, firedAt)
 		}
 		return extension
+	}
+}
+
+func (m *WorkMeter) hookCalendar() {
+	onCalendar = func() {
+		isOfSuite := patched.Goroutine() != 0 && !patched.InSimulator()
+		if !isOfSuite {
+			return
+		}
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		if !m.hasReadCalendar {
+			c := m.callers.current()
+			m.hasReadCalendar = c.isOfUser && c.seesCalendar
+		}
 	}
 }
 
@@ -154,7 +178,8 @@ func (m *WorkMeter) Observe(test *testscope.StartedTest) {
 	if hasBeatenTimer || hasHeldTimer || m.tests[test.Index].isHeavy {
 		m.report(wire.JournalEntry{Test: test.Test, HasTimedWork: true})
 	}
-	if m.hasReadClock && m.isCheapToRepeat() {
+	mayUseStoredReading := m.hasReadClock && m.isCheapToRepeat()
+	if m.hasReadCalendar || mayUseStoredReading {
 		m.report(wire.JournalEntry{Test: test.Test, MayUseDate: true})
 	}
 }

@@ -146,6 +146,14 @@ func TestCallersOfTheClock(t *testing.T) {
 			[]string{hook, "time.AfterFunc", "context.WithTimeout", hooktest.LibraryFrame, hooktest.ReconcileFrame},
 			clockCaller{isOfUser: true, isOfContext: true, limitsTime: true},
 		},
+		"the hour": {
+			[]string{hook, "time.readCalendar", "time.Time.Hour", hooktest.ReconcileFrame},
+			clockCaller{isOfUser: true, isDirect: true, seesCalendar: true, limitsTime: true},
+		},
+		"a later date": {
+			[]string{hook, "time.readCalendar", "time.Time.Date", "time.Time.AddDate", hooktest.ReconcileFrame},
+			clockCaller{isOfUser: true, isDirect: true, limitsTime: true},
+		},
 		"a logger":             {[]string{hook, "time.Now", hooktest.LibraryFrame, hooktest.LibraryFrame, hooktest.LibraryFrame, hooktest.ReconcileFrame}, clockCaller{}},
 		"the standard library": {[]string{hook, "time.Now", "log.Print", hooktest.TestFileFrame}, clockCaller{}},
 		"the limit of Gomega":  {[]string{hook, "time.After", "github.com/onsi/gomega/internal.(*AsyncAssertion).afterTimeout"}, clockCaller{limitsTime: true}},

@@ -40,8 +40,8 @@ type JournalEntry struct {
 	// HasMissedTimer is written at the end of a test, if the run has ChargesComputing and still could not call the function of
 	// a timer in time, because the test's work has called no hook.
 	HasMissedTimer bool `json:",omitempty"`
-	// MayUseDate is written at the end of a test, if the run has WatchesComputing, the user's code has read the clock by then, and
-	// the run has no cluster and has been cheap so far.
+	// MayUseDate is written at the end of a test, if the run has WatchesComputing and the user's code has asked for an hour or a
+	// day by then. In a run that has no cluster and has been cheap so far, any reading of the clock suffices.
 	MayUseDate bool `json:",omitempty"`
 	// Refusal says why the binary cannot be simulated. It is then the only entry.
 	Refusal string `json:",omitempty"`
