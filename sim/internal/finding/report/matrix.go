@@ -98,7 +98,11 @@ func (row *Row) add(i int, r Result) {
 		c.Run = i
 	}
 	c.Ran, c.Red, c.Unexpected, c.value = true, c.Red || red, c.Unexpected || unexpected, OneLine(r.Value)
-	if r.IsUntested && c.value == "" {
+	switch {
+	case c.value != "":
+	case r.Status == Hung || r.Status == Nondeterministic:
+		c.value = r.Status
+	case r.IsUntested:
 		c.value = untested
 	}
 	row.cells[r.Variant] = c
