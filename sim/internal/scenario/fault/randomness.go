@@ -36,12 +36,15 @@ draw: 2`,
 	},
 })
 
+// OfMaps is the Chance.Of that changes the order of maps.
+const OfMaps = "maps"
+
 // chances lists the sources of randomness, each with its description in a finding.
 var chances = map[string]struct {
 	purpose int
 	text    string
 }{
-	"maps":       {protocol.Maps, "runs with a different map iteration order"},
+	OfMaps:       {protocol.Maps, "runs with a different map iteration order"},
 	"selects":    {protocol.Selects, "runs with different choices among ready select cases"},
 	"goroutines": {protocol.Goroutines, "runs with a different goroutine order"},
 }

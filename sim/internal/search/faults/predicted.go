@@ -34,7 +34,28 @@ func predictedFor(p *Player, in windows) []fault.Schedule {
 			return len(readers) == 0 || slices.ContainsFunc(readers, func(reads func(engine.Ref) bool) bool { return reads(ref) })
 		},
 	}
-	return distinct(reference.Schedules())
+	predicted := distinct(reference.Schedules())
+	first := min(len(predicted), beforeMapOrders)
+	return slices.Concat(predicted[:first], predict.Alternate(g.otherMapOrders(), predicted[first:]))
+}
+
+// beforeMapOrders is how many predicted schedules precede the first other order of maps: one of each type.
+const beforeMapOrders = 5
+
+// otherMapOrders returns a few schedules that only let the tested code iterate over its maps in another order. Go chooses that
+// order anew in each run, so a bug that the default seed hides needs no other bad luck.
+func (g generator) otherMapOrders() (all []fault.Schedule) {
+	isStart := func(s engine.Step) bool { return s.Point.Verb == engine.VerbStart && g.underTest[s.Point.Process] }
+	i := slices.IndexFunc(g.reference.steps, isStart)
+	if i < 0 {
+		return nil
+	}
+	for _, t := range g.moment(&g.reference.steps[i]).Try() {
+		if chance, isChance := t.Effect.(fault.Chance); isChance && chance.Of == fault.OfMaps && !g.inScenarioSchedule(t.Point) {
+			all = append(all, fault.Schedule{t.Fault})
+		}
+	}
+	return all
 }
 
 // A countedSchedule is a schedule with the report's counter for its type.

@@ -34,7 +34,7 @@ const maxPerType = 32
 // Schedules returns the predicted schedules, the most promising first.
 func (r *FaultFreeRun) Schedules() []fault.Schedule {
 	reads, writes := r.failedRequests()
-	return Alternate(best(r.movedActions()), best(r.staleReads()), best(reads), best(writes))
+	return Alternate(best(r.movedActions()), best(r.staleReads()), best(reads), best(writes), best(r.disturbedDeletions()))
 }
 
 // best returns the first trial of each aim, the nearest to a check first.

@@ -104,6 +104,23 @@ func TestAnEventIsHeldPastAnotherReconcile(t *testing.T) {
 	expectSchedules(t, best(deletedThenEdited().reference().staleReads()), "ctl: deliver Vpc a MODIFIED #1 2s", "ctl: deliver Subnet a MODIFIED #1 3s")
 }
 
+func TestADeletionMeetsARestartAndALateCreate(t *testing.T) {
+	r := new(script)
+	r.step(1000, "user apply Vpc", "")
+	r.step(1010, "ctl create Secret", "add", "add.go:1")
+	r.step(60000, "user patch Vpc", "")
+	r.step(60010, "ctl create Pod", "add", "add.go:2")
+	r.step(60020, "ctl patch Vpc", "add", "add.go:3")
+	r.step(70000, "user delete Vpc", "")
+	r.step(70002, "ctl deliver Vpc", "")
+	r.step(70005, "ctl delete Pod", "remove", "remove.go:1")
+	schedules := best(r.reference().disturbedDeletions())
+	expectSchedules(t, schedules, "ctl: delete Pod a #1 fails", "ctl: create Pod a #1 11s")
+	if crash, _ := schedules[0][0].Effect.(fault.Crash); crash.When != fault.Before {
+		t.Errorf("expected a crash before the clean-up, found %v", schedules[0][0].Effect)
+	}
+}
+
 func TestEachPlaceFailsOnceAtItsLastRequest(t *testing.T) {
 	r := new(script)
 	r.step(1, "ctl get Pod", "pods", "one.go:1")
@@ -130,5 +147,5 @@ func TestACallWithoutHTTPFailsByAReset(t *testing.T) {
 func TestOnlyAllowedStepsGetFaults(t *testing.T) {
 	r := deletedThenEdited().reference()
 	r.MayFault = func(s *engine.Step) bool { return s.At > 31*time.Second }
-	expectSchedules(t, r.Schedules(), "ctl: patch Vpc a #2 fails")
+	expectSchedules(t, r.Schedules(), "ctl: patch Vpc a #2 fails", "ctl: patch Vpc a #2 fails") // an error, and a crash after the deletion
 }

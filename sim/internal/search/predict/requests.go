@@ -46,10 +46,20 @@ func canFail(s *engine.Step) bool { return failing(s).Effect != nil }
 
 // failing returns the fault that rejects the request of a step. A call that does not use HTTP has no status, so its connection breaks.
 func failing(s *engine.Step) engine.Fault {
-	possible := fault.Moment{Point: s.Point, Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised}.Try()
 	for _, effect := range []engine.Effect{fault.Status(http.StatusInternalServerError), fault.Reset(true)} {
-		if i := slices.IndexFunc(possible, func(t fault.Trial) bool { return t.Effect == effect }); i >= 0 {
-			return possible[i].Fault
+		if f := possibleFault(s, func(e engine.Effect) bool { return e == effect }); f.Effect != nil {
+			return f
+		}
+	}
+	return engine.Fault{}
+}
+
+// possibleFault returns the first fault that a search may inject at a step, and whose effect is wanted. Otherwise its result has no effect.
+func possibleFault(s *engine.Step, isWanted func(engine.Effect) bool) engine.Fault {
+	moment := fault.Moment{Point: s.Point, Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised}
+	for _, t := range moment.Try() {
+		if isWanted(t.Effect) {
+			return t.Fault
 		}
 	}
 	return engine.Fault{}
