@@ -215,6 +215,10 @@ bench-runtime: ## compare Go's own benchmarks with the patched runtime and with 
 bench-try: build ## measure the CPU time and memory of try beside an earlier commit (BEFORE=binary); Linux only
 	$(GO) run ./hack/trybench -before '$(BEFORE)'
 
+.PHONY: bench-fork
+bench-fork: build ## measure the CPU time of a run, forked beside fresh (DIR=checkout ARGS=live-migration); Linux only
+	$(GO) run ./hack/forkbench -dir '$(DIR)' -- $(ARGS)
+
 .PHONY: bench-test
 bench-test: build ## compare vmreplay test with go test on real envtest (DIR=checkout ARGS='./internal/...' OPTIONS=-help); Linux only
 	$(GO) build -o $(CACHE)/bin/testbench ./hack/testbench

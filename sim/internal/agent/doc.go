@@ -21,7 +21,7 @@
 //   - network is a pod's in-memory network, with the stubs of SQL, Redis, gRPC and pod exec, and the calls of webhooks.
 //   - bubble is the run loop. Start here.
 //   - pod runs a main function or a suite, with the files, environment and programs of a pod.
-//   - coordinator starts the child processes and keeps their clocks together. It runs in vmreplay's own process.
+//   - coordinator starts or forks the child processes and keeps their clocks together. It runs in vmreplay's own process.
 //
 // The tests of package agent_test run these parts together.
 package agent

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand"
+	"os/exec"
 	"slices"
 	"sync"
 	"testing"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
@@ -143,5 +145,23 @@ func TestConcurrentRunsGetSameRandomNumbers(t *testing.T) {
 		if len(drawn) != 1000 || !slices.Equal(drawn, alone) {
 			t.Errorf("a concurrent run generated %d numbers, which differ from those of a single run", len(drawn))
 		}
+	}
+}
+
+// The first process is idle for longer than the watchdog allows, but the run is waiting for the start of the second.
+func TestASlowStartIsNoHangOfAnotherProcess(t *testing.T) {
+	quick, _ := remote(t, "bursts")
+	slow, _ := remote(t, "bursts")
+	usual := slow.Command
+	slow.Command = func() *exec.Cmd {
+		cmd := usual()
+		late := exec.Command("sh", append([]string{"-c", `sleep 4 && exec "$@"`, "sh"}, cmd.Args...)...)
+		late.Env = cmd.Env
+		return late
+	}
+	both := &coordinator.Ensemble{Roles: map[string]coordinator.Role{"p": {Remote: quick, Program: "p"}, "q": {Remote: slow, Program: "p"}}}
+	s := &script{start: []string{"p", "q"}, end: time.Minute, respond: ok}
+	if rep := both.Run(func(time.Time) protocol.Engine { return s }, bubble.Options{Stuck: 300 * time.Millisecond}); !rep.Clean() {
+		t.Errorf("the run did not end cleanly: %+v", rep)
 	}
 }

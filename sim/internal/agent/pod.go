@@ -54,7 +54,9 @@ func (p *Pod) As(m Mode, replica int) Pod {
 }
 
 // ForThisProcess returns the pod in the mode, and as the replica, that the parent has chosen for this process.
-func (p *Pod) ForThisProcess() Pod {
-	pod := p.inMode(os.Getenv(envMode))
-	return pod.asReplica(os.Getenv(self.EnvReplica))
+func (p *Pod) ForThisProcess() Pod { return p.forProcessWith(os.Getenv) }
+
+func (p *Pod) forProcessWith(getenv func(name string) string) Pod {
+	pod := p.inMode(getenv(envMode))
+	return pod.asReplica(getenv(self.EnvReplica))
 }

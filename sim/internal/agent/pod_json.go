@@ -27,17 +27,28 @@ func MarshalPod(p Pod) ([]byte, error) {
 
 // GivenPod reads the pod from the file that EnvPod names.
 func GivenPod() Pod {
-	var text podJSON
-	content, err := os.ReadFile(os.Getenv(EnvPod))
-	if err == nil {
-		err = json.Unmarshal(content, &text)
-	}
+	pod, err := readPod(os.Getenv(EnvPod))
 	if err != nil {
 		panic(fmt.Sprintf("lockstep.GivenPod: expected a file with a pod in $%s: %v", EnvPod, err))
+	}
+	return pod
+}
+
+// PodGivenTo returns the pod that a child with some variables runs in, if its binding uses GivenPod.
+func PodGivenTo(getenv func(name string) string) (Pod, error) {
+	pod, err := readPod(getenv(EnvPod))
+	return pod.forProcessWith(getenv), err
+}
+
+func readPod(file string) (Pod, error) {
+	var text podJSON
+	content, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(content, &text)
 	}
 	text.Pod.Files = map[string]string{}
 	for name, content := range text.Files {
 		text.Pod.Files[name] = string(content)
 	}
-	return text.Pod
+	return text.Pod, err
 }

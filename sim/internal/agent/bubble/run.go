@@ -95,6 +95,7 @@ type run struct {
 
 	never       chan struct{} // created outside the bubble, so blocking on it stops virtual time
 	hung        chan string   // the watchdog's diagnosis
+	ended       chan any      // receives the bubble's panic, or nil, when the report can be made
 	bubble      atomic.Uint64 // the Go runtime's ID of this run's synctest bubble
 	turns       atomic.Uint64 // progress counter for the watchdog
 	deciding    sync.Mutex    // held during Engine.Quiesced
@@ -120,21 +121,21 @@ func Run(newEngine func(start time.Time) protocol.Engine, o Options) protocol.Re
 		exchanges: map[uint64]*exchange{},
 		never:     make(chan struct{}),
 		hung:      make(chan string, 1),
+		ended:     make(chan any, 1),
 	}
 	r.engine = newEngine(protocol.Epoch)
 	if caller, ok := r.engine.(protocol.Caller); ok {
 		caller.Connect(r.post)
 	}
 	defer watchdog.Watch(r)()
-	ended := make(chan any, 1)
 	go func() {
-		defer func() { ended <- recover() }()
+		defer func() { r.ended <- recover() }()
 		inBubble(o.T, r.root)
 	}()
 	select {
 	case text := <-r.hung:
 		return protocol.Report{Hung: text}
-	case p := <-ended:
+	case p := <-r.ended:
 		return r.report(p)
 	}
 }
@@ -185,6 +186,10 @@ func (r *run) root() {
 	tracing.TakeBlocks() // discards those of the previous run's teardown
 	r.loop()
 	r.blocks = tracing.TakeBlocks()
+	if endsWithItsRun() && !r.isAbandoned() {
+		r.ended <- nil
+		<-r.never // the bubble stands still until the process exits
+	}
 	for _, p := range r.started {
 		r.stop(p.name)
 	}

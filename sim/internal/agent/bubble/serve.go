@@ -32,8 +32,8 @@ func Serve(t *testing.T, programs map[string]agent.Program) {
 	if err := serve(t, ipc.ConnectToParent(), programs); err != nil {
 		t.Fatal(err)
 	}
-	if reportsVisits {
-		syscall.Exit(0) // a debugger's user should see neither the test's verdict nor the pod's hooks at exit
+	if reportsVisits || endsWithItsRun() {
+		syscall.Exit(0) // the test's verdict and the usual exit would go through the pod's hooks, and a debugger's user would see them
 	}
 }
 
@@ -54,25 +54,23 @@ func serve(t *testing.T, w *ipc.Wire, programs map[string]agent.Program) error {
 		_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize})
 	}
 	names := slices.Sorted(maps.Keys(programs))
-	if err := w.Send(&ipc.Frame{Hello: &ipc.Hello{Protocol: ipc.Version, Programs: names, Env: self.PodEnv}}); err != nil {
+	hello := &ipc.Frame{Hello: &ipc.Hello{Protocol: ipc.Version, Programs: names, Env: self.PodEnv}}
+	if err := w.Send(hello); err != nil {
 		return err
 	}
 	for {
-		f, err := w.Receive()
+		begin, err := awaitBegin(w, hello)
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if f.Begin == nil {
-			return errors.New("lockstep: expected a frame that begins a run, found another")
-		}
 		finishProfile, err := profileRun()
 		if err != nil {
 			return err
 		}
-		report, err := RunLinked(w, f.Begin, Options{T: t, Programs: programs})
+		report, err := RunLinked(w, begin, Options{T: t, Programs: programs})
 		if err := cmp.Or(err, finishProfile()); err != nil {
 			return err
 		}
@@ -89,6 +87,34 @@ func serve(t *testing.T, w *ipc.Wire, programs map[string]agent.Program) error {
 			return nil
 		}
 	}
+}
+
+// awaitBegin returns the frame that begins the next run. In a template it returns only in each copy, which sends hello first.
+func awaitBegin(w *ipc.Wire, hello *ipc.Frame) (*ipc.Begin, error) {
+	for {
+		f, err := w.Receive()
+		switch {
+		case err != nil:
+			return nil, err
+		case f.Begin != nil:
+			return f.Begin, nil
+		case f.Fork == nil && f.Reap == nil:
+			return nil, errors.New("lockstep: expected a frame that begins a run, found another")
+		}
+		isCopy, err := serveAsTemplate(w, f)
+		if isCopy {
+			err = w.Send(hello)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+// endsWithItsRun reports whether this process exits as soon as it has reported its run. A main function can run only once, and
+// nobody reads its leaks, so stopping its goroutines would only cost time. A binary that writes its coverage must end as usual.
+func endsWithItsRun() bool {
+	return self.MainStarted && !self.ServesSuite && testing.CoverMode() == ""
 }
 
 // RunLinked executes a run whose engine is at the other end of a link. The error comes from the

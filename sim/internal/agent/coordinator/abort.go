@@ -26,7 +26,7 @@ func (c *coordinator) awaitAbort(ended <-chan protocol.Report) (_ protocol.Repor
 			return protocol.Report{Hung: errAborted.Error(), Aborted: true}, false
 		case <-ticker.C:
 			if s := c.awaited.Load(); s != nil && s.child != nil {
-				_ = s.child.cmd.Process.Kill() // fails if the child has exited
+				_ = s.child.process.Kill() // fails if the child has exited
 			}
 		}
 	}

@@ -112,10 +112,12 @@ func (c *coordinator) assignPeer(process string, role Role, mode string) error {
 	if r == nil {
 		s.Link = c.startLocalBubble()
 	} else {
+		c.awaited.Store(nil)
 		var err error
 		if s.child, err = c.take(r, launchOf(role, mode, &c.options)); err != nil {
 			return fmt.Errorf("the controller's process did not start: %w", err)
 		}
+		c.turns.Add(1) // the time of the start must not count against the next process
 		s.Link, s.priorLeaks = s.child.wire, s.child.leaks
 	}
 	// The child may exit before it answers, and handleExit then needs the name of the process.
@@ -160,6 +162,7 @@ func (c *coordinator) exchangeAll(peers []*peer, frameFor func(*peer) *ipc.Frame
 func (c *coordinator) sendAll(peers []*peer, frameFor func(*peer) *ipc.Frame) (err error) {
 	for _, s := range peers {
 		if !s.closed {
+			c.awaited.Store(s)
 			err = cmp.Or(err, s.sendRequest(frameFor(s)))
 		}
 	}
@@ -179,6 +182,7 @@ func (c *coordinator) awaitAll(peers []*peer) (err error) {
 func (c *coordinator) await(s *peer) error {
 	s.awaitingReply, s.early = false, nil
 	c.awaited.Store(s)
+	defer c.awaited.Store(nil)
 	for {
 		f, err := c.receive(s)
 		switch {

@@ -18,9 +18,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/pod"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/self"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/watchdog"
 )
 
-// The parent's timeouts, in real time.
+// The parent's timeouts.
 const (
 	startTimeout  = 60 * time.Second // wait for a child's first frame
 	watchdogGrace = 3 * time.Second  // extra wait for a frame, beyond the child's own watchdog timeout
@@ -33,46 +34,88 @@ const (
 
 // A child is an operating system process that serves runs.
 type child struct {
-	cmd    *exec.Cmd
-	launch launch
-	wire   *ipc.Wire
-	from   *os.File // the read end of the pipe from the child
-	to     *os.File
+	process *os.Process
+	launch  launch
+	wire    *ipc.Wire
+	from    *os.File // the read end of the pipe from the child
+	to      *os.File
+	// socket passes pipes to a child that may become a template. It is nil for any other child.
+	socket *os.File
 	output outputTail
 	// tempDir is the child's TMPDIR. It is removed when the child exits.
-	tempDir   string
+	tempDir string
+	// folderVariables holds "NAME=" for each variable that names tempDir, if the child may become a template.
+	folderVariables []string
+
 	programs  []string
 	env       []string // the environment in which to start further children of this program
 	leaks     string   // signature of the goroutines that the child's last run leaked
 	leakyRuns int      // number of runs that leaked goroutines
 
 	interrupted atomic.Bool
-	ended       chan struct{} // closed when the process has exited
-	waitErr     error         // result of cmd.Wait; valid once ended is closed
+	ended       chan struct{} // closed when the process has exited, after the next two fields are set
+	status      syscall.WaitStatus
+	// hasSurvivor reports that a program which the child has started kept the child's output open.
+	hasSurvivor bool
+}
+
+// childEnds holds the ends of a child's pipes that the parent closes once the child has them.
+type childEnds struct{ fromParent, toParent *os.File }
+
+func (e childEnds) close() {
+	e.fromParent.Close()
+	e.toParent.Close()
+}
+
+// newChild makes the pipes and the folder of a child that has no process yet. output, if not nil, receives a copy of the child's output.
+func newChild(as launch, output io.Writer) (c *child, ends childEnds, err error) {
+	c = &child{launch: as, ended: make(chan struct{})}
+	c.output.copy = output
+	if ends.fromParent, c.to, err = os.Pipe(); err == nil {
+		c.from, ends.toParent, err = os.Pipe()
+	}
+	if err == nil {
+		c.tempDir, err = os.MkdirTemp("", "vmreplay")
+	}
+	if err != nil {
+		ends.close()
+		c.discard()
+		return nil, ends, err
+	}
+	c.wire = ipc.WireOverPipes(c.from, c.to)
+	return c, ends, nil
+}
+
+// discard frees a child that has got no process.
+func (c *child) discard() {
+	c.from.Close()
+	c.to.Close()
+	c.socket.Close()
+	os.RemoveAll(c.tempDir)
 }
 
 // startChild starts the command and waits for its first frame. output, if not nil, receives a copy
 // of the child's output.
 func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child, error) {
-	fromParent, to, err := os.Pipe()
+	c, ends, err := newChild(as, output)
 	if err != nil {
 		return nil, err
 	}
-	defer fromParent.Close()
-	from, toParent, err := os.Pipe()
+	err = c.start(cmd, inPod, ends)
+	ends.close() // so that the read of the first frame fails when the child exits
 	if err != nil {
-		to.Close()
+		c.discard()
 		return nil, err
 	}
-	defer toParent.Close()
-	c := &child{cmd: cmd, launch: as, wire: ipc.WireOverPipes(from, to), from: from, to: to, ended: make(chan struct{})}
-	cmd.ExtraFiles = []*os.File{fromParent, toParent} // ipc.ConnectToParent expects this order
-	c.output.copy = output
+	return c, c.readHello()
+}
+
+func (c *child) start(cmd *exec.Cmd, inPod bool, ends childEnds) (err error) {
+	cmd.ExtraFiles = []*os.File{ends.fromParent, ends.toParent} // ipc.ConnectToParent expects this order
 	if cmd.Stdout == nil || cmd.Stderr == nil {
 		cmd.Stdout, cmd.Stderr = &c.output, &c.output
 	}
 	cmd.WaitDelay = drainTimeout
-	c.tempDir, err = os.MkdirTemp("", "vmreplay")
 	cmd.Env = append(cmd.Environ(), "TMPDIR="+c.tempDir)
 	if cmd.SysProcAttr == nil {
 		// The child gets its own process group so that Ctrl-C reaches only the parent. The parent
@@ -83,42 +126,40 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 			s.PrepareMemory(cmd, c.tempDir)
 		}
 	}
-	if err == nil && inPod {
-		cmd.Env, err = pod.Prepare(cmd.Env, c.tempDir)
+	if inPod {
+		if cmd.Env, err = pod.Prepare(cmd.Env, c.tempDir); err != nil {
+			return err
+		}
+		defer c.offerSocket(cmd).Close()
 	}
-	if err == nil {
-		cmd.Env = childEnv(cmd.Env, as)
-		started := make(chan error)
-		go c.run(started)
-		err = <-started
-	}
-	if err != nil {
-		from.Close()
-		to.Close()
-		os.RemoveAll(c.tempDir)
-		return nil, err
-	}
-	toParent.Close() // so that the read below fails when the child exits
-	return c, c.readHello()
+	cmd.Env = childEnv(cmd.Env, c.launch)
+	started := make(chan error)
+	go c.run(cmd, started)
+	return <-started
 }
 
 // run starts the process and waits for it, on a thread that lives at least as long: see ipc.KillWithParent.
-func (c *child) run(started chan<- error) {
+func (c *child) run(cmd *exec.Cmd, started chan<- error) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	err := c.cmd.Start()
-	if started <- err; err == nil {
-		c.wait()
+	err := cmd.Start()
+	c.process = cmd.Process
+	if started <- err; err != nil {
+		return
 	}
+	c.hasSurvivor = errors.Is(cmd.Wait(), exec.ErrWaitDelay)
+	c.status = cmd.ProcessState.Sys().(syscall.WaitStatus)
+	if cmd.SysProcAttr.Setpgid {
+		c.killPrograms()
+	}
+	c.markEnded()
 }
 
-// wait waits for the process to exit and cleans up. It sets a read deadline in case another process
-// keeps the pipe open.
-func (c *child) wait() {
-	c.waitErr = c.cmd.Wait()
-	if c.cmd.SysProcAttr.Setpgid {
-		_ = syscall.Kill(-c.cmd.Process.Pid, syscall.SIGKILL) // kill any programs that the child started
-	}
+// killPrograms kills the programs that a child with its own process group has started.
+func (c *child) killPrograms() { _ = syscall.Kill(-c.process.Pid, syscall.SIGKILL) }
+
+// markEnded cleans up after the process has exited. It sets a read deadline in case another process keeps the pipe open.
+func (c *child) markEnded() {
 	hostfile.RemoveFolder(c.tempDir)
 	close(c.ended)
 	// An error means that the pipe is closed, and then no reader is blocked.
@@ -136,9 +177,7 @@ func (c *child) interrupt() {
 
 // readHello receives the child's first frame.
 func (c *child) readHello() error {
-	timer := time.AfterFunc(startTimeout, c.interrupt)
-	defer timer.Stop()
-	f, err := c.wire.Receive()
+	f, err := c.receiveInTime()
 	switch {
 	case err != nil:
 		return fmt.Errorf("the program ended before it was ready to serve runs: %s", c.reap(err).text)
@@ -152,6 +191,22 @@ func (c *child) readHello() error {
 	c.programs, c.env = f.Hello.Programs, f.Hello.Env
 	return nil
 }
+
+// receiveInTime receives a frame outside any run.
+func (c *child) receiveInTime() (*ipc.Frame, error) {
+	defer watchdog.Watch(startingChild{c})()
+	return c.wire.Receive()
+}
+
+// A startingChild lets the watchdog limit the wait for a frame outside any run, such as a child's first. The watchdog counts CPU time while the child
+// works, so a busy machine does not turn a slow initialization into a hang.
+type startingChild struct{ *child }
+
+func (startingChild) Progress() uint64              { return 0 }
+func (s startingChild) CPUUsed() time.Duration      { return watchdog.CPUTimeOf(s.process.Pid) }
+func (startingChild) Programs() watchdog.ProgramUse { return watchdog.ProgramUse{} }
+func (startingChild) Limit() time.Duration          { return startTimeout }
+func (s startingChild) Stuck(time.Duration, string) { s.interrupt() }
 
 // childEnv adds the settings that a child needs. The GODEBUG settings make Options.Seed and
 // synctest work whatever the module's go line is. As in vmreplay itself, garbage collection is
@@ -167,119 +222,4 @@ func childEnv(env []string, as launch) []string {
 		own = slices.DeleteFunc(own, func(set string) bool { return strings.HasPrefix(set, name+"=") && value != "" })
 	}
 	return slices.Concat(env, own, []string{"GODEBUG=" + debug, self.EnvChild + "=1"})
-}
-
-// A childExit describes how a child process ended.
-type childExit struct {
-	text string
-	// selfExit is true if the program ended on its own, with a panic or an exit code.
-	selfExit bool
-}
-
-// reap waits for a child that no longer serves runs to exit, and describes how it ended. err is the
-// error from the pipe. A child that does not exit gets SIGQUIT, which prints its goroutines.
-func (c *child) reap(err error) childExit {
-	c.to.Close()
-	defer c.from.Close()
-	own := c.awaitExit(err)
-	d := childExit{text: c.describeExit(own), selfExit: own}
-	var exit *exec.ExitError
-	if own && errors.As(c.waitErr, &exit) {
-		d.selfExit = exit.Exited() // false if a signal killed the child
-	}
-	if why := describePipeError(err, own); why != "" {
-		d.text = why + ": " + d.text
-		d.selfExit = d.selfExit && isClosedOrTimeout(err)
-	}
-	if output := c.output.crashOutput(); output != "" {
-		d.text += "\n" + output
-	}
-	return d
-}
-
-// describeExit describes the exit status. The texts for a child that exited on its own enter the
-// IDs of findings and must not change.
-func (c *child) describeExit(own bool) string {
-	switch {
-	case !own:
-		return "it did not exit and was killed"
-	case errors.Is(c.waitErr, exec.ErrWaitDelay):
-		return "exit status 0, and a program that it started lives on"
-	case c.waitErr == nil:
-		return "exit status 0"
-	}
-	var exit *exec.ExitError
-	if errors.As(c.waitErr, &exit) && exit.Sys().(syscall.WaitStatus).Signal() == syscall.SIGKILL {
-		return "it was killed from outside (SIGKILL), possibly because the system ran out of memory"
-	}
-	return c.waitErr.Error()
-}
-
-// awaitExit gives a child time to exit and then kills it. It reports whether the child exited
-// without that.
-func (c *child) awaitExit(err error) (own bool) {
-	timeout := exitTimeout
-	if err != nil && !isClosed(err) {
-		timeout = 0 // do not wait: the read timed out already, or this error will not make the child exit
-	}
-	if c.exitsWithin(timeout) {
-		return true
-	}
-	// If the child has just exited, the signal fails and the wait below returns at once.
-	_ = c.cmd.Process.Signal(syscall.SIGQUIT)
-	if !c.exitsWithin(quitTimeout) {
-		_ = c.cmd.Process.Kill()
-		<-c.ended
-	}
-	return false
-}
-
-func (c *child) exitsWithin(d time.Duration) bool {
-	select {
-	case <-c.ended:
-		return true
-	default:
-	}
-	select {
-	case <-c.ended:
-		return true
-	case <-time.After(d):
-		return false
-	}
-}
-
-// close shuts down an idle child.
-func (c *child) close() { c.reap(nil) }
-
-// kill kills the child immediately.
-func (c *child) kill() {
-	// Kill fails if the child has already exited.
-	_ = c.cmd.Process.Kill()
-	c.reap(nil)
-}
-
-// isClosed reports whether err means that the other end of the pipe is closed.
-func isClosed(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.EPIPE)
-}
-
-// isClosedOrTimeout reports whether err means that the other end of the pipe is closed or silent.
-func isClosedOrTimeout(err error) bool {
-	return isClosed(err) || errors.Is(err, os.ErrDeadlineExceeded)
-}
-
-// describePipeError returns what a pipe error adds to the child's exit status, or "".
-func describePipeError(err error, own bool) string {
-	var short *ipc.TruncatedFrameError
-	switch {
-	case errors.As(err, &short):
-		return short.Error()
-	case err == nil || isClosed(err):
-		return ""
-	case !errors.Is(err, os.ErrDeadlineExceeded):
-		return err.Error()
-	case own:
-		return "" // the child has exited, and another program keeps the pipe open
-	}
-	return "it did not respond"
 }

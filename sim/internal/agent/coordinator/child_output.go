@@ -50,6 +50,21 @@ func (t *outputTail) crashOutput() string {
 	return strings.Join(lines[max(0, len(lines)-shownLines):], "\n")
 }
 
+// runningStacks returns the stacks of the goroutines that were running when SIGQUIT made the runtime list all of them. The rest
+// of that list, with its idle goroutines and the registers of the CPU, does not say why a child was silent.
+func (t *outputTail) runningStacks() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var lines []string
+	for stack := range strings.SplitSeq(string(t.buf), "\n\n") {
+		header, _, _ := strings.Cut(stack, "\n")
+		if strings.HasPrefix(header, "goroutine ") && strings.Contains(header, " [running") {
+			lines = append(lines, strings.Split(stack, "\n")...)
+		}
+	}
+	return strings.Join(lines[:min(len(lines), shownLines)], "\n")
+}
+
 // repanicFrames matches the lines that exitOnPanic adds to a stack trace when it panics again. They
 // say nothing about the cause.
 var repanicFrames = regexp.MustCompile(` \[recovered, repanicked\](\n(?:.*\n)*?goroutine .*\n)\S*/pod\.exitOnPanic\(.*\n.*\npanic\(.*\n.*\n`)

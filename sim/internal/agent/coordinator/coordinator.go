@@ -38,8 +38,9 @@ type coordinator struct {
 	goroutine string
 	turns     atomic.Uint64
 	deciding  atomic.Bool
-	awaited   atomic.Pointer[peer]
-	hung      chan string
+	// awaited is the peer that the run is sending to or receiving from. It is nil while a child starts, which has its own limit.
+	awaited atomic.Pointer[peer]
+	hung    chan string
 }
 
 // runWithWatchdog executes the run. The watchdog ends it if a child is silent for too long or the
@@ -72,7 +73,7 @@ func (c *coordinator) Progress() uint64 { return c.turns.Load() }
 // child's.
 func (c *coordinator) CPUUsed() time.Duration {
 	if s := c.awaited.Load(); s != nil && s.child != nil && !c.deciding.Load() {
-		return watchdog.CPUTimeOf(s.child.cmd.Process.Pid)
+		return watchdog.CPUTimeOf(s.child.process.Pid)
 	}
 	return watchdog.CPUTime()
 }
@@ -80,7 +81,7 @@ func (c *coordinator) CPUUsed() time.Duration {
 // Programs returns the work of the programs that the awaited child has started.
 func (c *coordinator) Programs() watchdog.ProgramUse {
 	if s := c.awaited.Load(); s != nil && s.child != nil && !c.deciding.Load() {
-		return watchdog.ProgramsOf(s.child.cmd.Process.Pid)
+		return watchdog.ProgramsOf(s.child.process.Pid)
 	}
 	return watchdog.ProgramUse{}
 }

@@ -90,7 +90,7 @@ func TestWatchdogCountsChildCPUTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &coordinator{}
-		c.awaited.Store(&peer{child: &child{cmd: cmd}})
+		c.awaited.Store(&peer{child: &child{process: cmd.Process}})
 		return c, func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
 	}
 	busy, end := worked("while :; do :; done")

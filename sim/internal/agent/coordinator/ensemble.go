@@ -103,8 +103,11 @@ func (e *Ensemble) role(process string) (Role, error) {
 }
 
 func (e *Ensemble) take(r *Remote, as launch) (*child, error) {
-	if e.Alone {
+	switch {
+	case e.Alone:
 		return r.start(as)
+	case r.Once && r.Seeded && !r.Isolate:
+		return r.takeCopy(as)
 	}
 	return r.take(as)
 }

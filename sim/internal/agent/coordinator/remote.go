@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/pod"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
@@ -19,7 +20,7 @@ type Remote struct {
 	// Command returns the command that starts a child. It must not set ExtraFiles. If it sets both
 	// Stdout and Stderr, the child's output reaches neither Output nor the report of a crash.
 	Command func() *exec.Cmd
-	// Isolate gives each run its own process.
+	// Isolate gives each run its own process, which is no copy of a template either.
 	Isolate bool
 	// Once means that a program can start only once per process, so every start gets a new process.
 	Once bool
@@ -34,6 +35,8 @@ type Remote struct {
 	idle     []*child
 	programs []string
 	env      map[launch][]string // the environment that earlier children reported their programs need
+	// templates has an entry for each launch that a run has needed, if Once is set.
+	templates map[launch]*template
 
 	leaksVary atomic.Bool // set if leaks differ between fresh and reused children: see leaks.go
 }
@@ -55,12 +58,17 @@ func (r *Remote) Programs() ([]string, error) {
 	return c.programs, nil
 }
 
-// Close shuts down the idle children.
+// Close shuts down the idle children and the templates.
 func (r *Remote) Close() {
 	r.mu.Lock()
 	idle := r.idle
 	r.idle = nil
+	templates := r.templates
+	r.templates = nil
 	r.mu.Unlock()
+	for _, t := range templates {
+		t.close()
+	}
 	for _, c := range idle {
 		c.close()
 	}
@@ -84,11 +92,16 @@ func (r *Remote) take(as launch) (*child, error) {
 func (r *Remote) start(as launch) (*child, error) {
 	r.mu.Lock()
 	cmd := r.Command()
-	cmd.Env = append(cmd.Environ(), r.env[as]...)
-	if as.mode != "" {
-		cmd.Env = append(cmd.Env, as.mode)
-	}
+	needed, isKnown := r.env[as]
 	r.mu.Unlock()
+	var mode []string
+	if as.mode != "" {
+		mode = []string{as.mode}
+	}
+	if r.Once && !isKnown {
+		needed = pod.ExpectedEnv(slices.Concat(cmd.Environ(), mode, as.env()))
+	}
+	cmd.Env = slices.Concat(cmd.Environ(), needed, mode)
 	c, err := startChild(cmd, r.Once, as, r.Output)
 	if err != nil {
 		return c, err

@@ -95,6 +95,12 @@ func (c *codec) frame(f *Frame) {
 		})
 	case 'd':
 		sub(c, &f.Discover, c.arrival)
+	case 'f':
+		sub(c, &f.Fork, func(fork *Fork) { list(c, &fork.Env, c.text) })
+	case 'r':
+		sub(c, &f.Reap, c.forked)
+	case 'k':
+		sub(c, &f.Forked, c.forked)
 	case 'e':
 		sub(c, &f.End, func(r *protocol.Report) {
 			c.text(&r.Hung)
@@ -134,8 +140,19 @@ func (f *Frame) kind() byte {
 		return 'd'
 	case f.End != nil:
 		return 'e'
+	case f.Fork != nil:
+		return 'f'
+	case f.Reap != nil:
+		return 'r'
+	case f.Forked != nil:
+		return 'k'
 	}
 	return 0
+}
+
+func (c *codec) forked(f *Forked) {
+	number(c, &f.Pid)
+	number(c, &f.Status)
 }
 
 func (c *codec) burst(b *Burst) {

@@ -14,7 +14,8 @@ import (
 )
 
 // Version is the version of the frame format. The parent checks it in the first frame. Increment
-// it whenever the encoding of a frame or of the messages in it changes.
+// it whenever the encoding of a frame or of the messages in it changes. A new kind of frame needs no
+// new version if the parent can do without a child that exits on it, as it can after Fork.
 const Version = 17
 
 // A Frame is one message between parent and child; exactly one field is set. The child starts with
@@ -33,6 +34,21 @@ type Frame struct {
 	// Discover is an API discovery request, sent while the child's programs are running. The reply
 	// is a Turn with one action.
 	Discover *protocol.Arrival
+	// Fork and Reap go to a child that serves as a template, in place of Begin. The template answers both with Forked.
+	Fork   *Fork
+	Reap   *Forked
+	Forked *Forked
+}
+
+// Fork asks a child for a copy of itself, whose pipes the parent has just sent with SendPipes. The copy starts with Hello.
+type Fork struct {
+	Env []string // the variables that the copy sets, as NAME=value
+}
+
+// Forked describes a copy of a template.
+type Forked struct {
+	Pid    int // 0 if the template could not fork
+	Status int // the syscall.WaitStatus, in the answer to Reap
 }
 
 // Hello describes the child.

@@ -78,6 +78,9 @@ func enterPod() {
 	m.install(p.policy, m.recordedPath)
 	network.InstallForInit()
 	signalHook = p.signal
+	if p.policy != programsOnHost { // a program on the host would reach the template's folder
+		self.AfterFork = p.afterFork
+	}
 	names, known := os.LookupEnv(envPodNames)
 	if !known { // the process will re-execute itself, which the guard would take for its end
 		p.guard.Do(func() {})

@@ -59,6 +59,33 @@ const envArgs = "VMREPLAY_ARGS"
 // envPodNames lists the variables that the pod sets, with "=" between them. Any other is the shell's.
 const envPodNames = "VMREPLAY_POD_NAMES"
 
+// ExpectedEnv returns the variables that a child which starts with env will probably ask for in its hello frame, or nil. A child
+// that has them from its start need not re-execute itself, which would initialize all its packages a second time.
+func ExpectedEnv(env []string) (expected []string) {
+	pod, err := agent.PodGivenTo(func(name string) string { return lastValue(env, name) })
+	if err != nil { // the binding describes the pod itself
+		return nil
+	}
+	return asPairs(environmentOf(&pod))
+}
+
+// lastValue returns the value of a variable, of which the last entry applies.
+func lastValue(env []string, name string) string {
+	for _, variable := range slices.Backward(env) {
+		if value, is := strings.CutPrefix(variable, name+"="); is {
+			return value
+		}
+	}
+	return ""
+}
+
+func asPairs(env map[string]string) (pairs []string) {
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		pairs = append(pairs, name+"="+env[name])
+	}
+	return pairs
+}
+
 // reexecWithEnv re-executes the process if it lacks the pod's environment, which packages may read
 // before main. The parent learns the environment from the hello frame and starts later children
 // with it.
@@ -72,17 +99,18 @@ func reexecWithEnv(p *agent.Pod) {
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		value, set := os.LookupEnv(name)
 		lacking = lacking || !set || value != env[name]
-		self.PodEnv = append(self.PodEnv, name+"="+env[name])
 	}
+	self.PodEnv = append(self.PodEnv, asPairs(env)...)
 	program, err := os.Executable()
 	if err != nil || !lacking || os.Getenv(envReexeced) != "" {
 		return // without the re-exec, mountPod still sets the environment before main
 	}
-	// Remove the old values, because the first of two duplicates would win.
+	// Remove the old values, because the first of two duplicates would win, and those that ExpectedEnv has got wrong.
+	expected := strings.Split(os.Getenv(envPodNames), "=")
 	rest := slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")
 		_, is := env[name]
-		return is
+		return is || slices.Contains(expected, name)
 	})
 	if podFiles != nil {
 		// The packages are initialized again, and must find the files as any later child does.

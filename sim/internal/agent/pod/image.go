@@ -174,8 +174,8 @@ func (m *mounts) ownPath(name string) (own string, isCopy bool) {
 	if there := resolveUnder(m.hostPaths, name); there != "" {
 		return there, false
 	}
-	if hostfile.IsBelow(name, m.private) {
-		return name, false
+	if there := m.inPrivate(name); there != "" {
+		return there, false
 	}
 	return filepath.Join(m.copies(), name), true
 }
@@ -223,7 +223,7 @@ func (m *mounts) meanings(name string) (inContainer, inProcess string) {
 	}
 	if !isRelative && at != "" {
 		relative, isRelative = strings.CutPrefix(name, at+"/")
-		isRelative = isRelative && !hostfile.Exists(name) && !hostfile.IsBelow(name, m.private) && !m.describes(name)
+		isRelative = isRelative && !hostfile.Exists(name) && m.inPrivate(name) == "" && !m.describes(name)
 	}
 	if !isRelative || m.startDir != "" && at != m.startDir {
 		return name, name
@@ -276,7 +276,7 @@ func copyForWrite(name, own string) error {
 // recordedPath is path for the program's own calls. It records the files that the program reads.
 func (m *mounts) recordedPath(use int, name string) string {
 	there := m.path(use, name)
-	if use < useOpenWrite && name != "" && !hostfile.IsBelow(name, m.private) {
+	if use < useOpenWrite && name != "" && m.inPrivate(name) == "" {
 		tracing.RecordRead(protocol.Read{Source: protocol.ReadFile, Name: m.containerPath(name), Found: hostfile.Exists(there)})
 	}
 	return there

@@ -30,12 +30,9 @@ var signalHook func(pid int) error
 
 // IsolatesPrograms reports whether vmreplay has told the child with these variables to isolate the programs that it starts.
 func IsolatesPrograms(env []string) bool {
-	for _, variable := range slices.Backward(env) { // the last value applies
-		if policy, is := strings.CutPrefix(variable, envPrograms+"="); is {
-			return policy != programsOnHost && policy != programsRefused
-		}
-	}
-	return false
+	isTold := slices.ContainsFunc(env, func(variable string) bool { return strings.HasPrefix(variable, envPrograms+"=") })
+	policy := lastValue(env, envPrograms)
+	return isTold && policy != programsOnHost && policy != programsRefused
 }
 
 // programs starts the programs that the operator runs, such as git or helm.
@@ -106,6 +103,9 @@ func (p *programs) startIsolated(path string, args []string, attr syscall.ProcAt
 	}
 	files := podFiles.view()
 	files.Shared = append(files.Shared, view.Placement{Path: podFiles.private, Source: podFiles.private})
+	if templateFolder != "" {
+		files.Shared = append(files.Shared, view.Placement{Path: templateFolder, Source: podFiles.private})
+	}
 	files.Store = p.newStore(podFiles.private)
 	attr.Dir = podFiles.absolute(cmp.Or(attr.Dir, "."))
 	return s.Start(files, path, args, attr, start)

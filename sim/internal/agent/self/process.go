@@ -24,6 +24,9 @@ var ServesSuite bool
 // so the process serves no further run.
 var MainStarted bool
 
+// AfterFork, if set, gives a copy of this process what it must not share with the original. The copy has its own variables by then.
+var AfterFork func() error
+
 // PodEnv is the pod's environment as NAME=value pairs. The child reports it to the parent.
 var PodEnv []string
 

@@ -260,7 +260,7 @@ func init() {
 	if len(args) < 2 {
 		return
 	}
-	remote := &coordinator.Remote{Once: true, Command: func() *exec.Cmd { return exec.Command(args[0], args[1:]...) }}
+	remote := &coordinator.Remote{Once: true, Seeded: true, Command: func() *exec.Cmd { return exec.Command(args[0], args[1:]...) }}
 	ensemble := coordinator.Ensemble{Remotes: []*coordinator.Remote{remote}, Roles: map[string]coordinator.Role{"p": {Remote: remote, Program: discover.ProgramName}}}
 	report := ensemble.Run(func(time.Time) protocol.Engine { return &podEngine{} }, bubble.Options{Stuck: time.Hour})
 	panic(fmt.Sprintf("the operator should spin forever: %+v", report))

@@ -54,6 +54,7 @@ var Patches = []*patch.Patch{
 	rsaKeys,
 	jsonCache,
 	hugePages,
+	processCopies,
 }
 
 //go:embed added
