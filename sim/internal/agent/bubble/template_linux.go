@@ -42,7 +42,7 @@ func makeCopy(w *ipc.Wire, env []string) (isCopy bool, _ error) {
 	pid := -1
 	if fork != nil && self.AfterFork != nil {
 		collectOnce()
-		pid = fork()
+		pid = forkOnOwnThread()
 	}
 	if pid != 0 {
 		return false, w.Send(&ipc.Frame{Forked: &ipc.Forked{Pid: max(pid, 0)}})
@@ -53,9 +53,27 @@ func makeCopy(w *ipc.Wire, env []string) (isCopy bool, _ error) {
 	return true, nil
 }
 
+// forkOnOwnThread has the results of fork. The thread that forks becomes the first one of the copy, and so must never end: /proc/self
+// and the request to die with the parent belong to it. In the copy, its goroutine therefore keeps it for good.
+func forkOnOwnThread() int {
+	result := make(chan int, 1)
+	go func() {
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		pid := fork()
+		if pid != 0 {
+			result <- pid
+			return
+		}
+		ipc.DieWithParent()
+		result <- pid
+		select {}
+	}()
+	return <-result
+}
+
 // becomeChild gives a copy what the parent gives to a child that it starts.
 func becomeChild(pipes ipc.ChildPipes, env []string) error {
-	ipc.DieWithParent()
 	err := cmp.Or(pipes.Adopt(), syscall.Setpgid(0, 0))
 	for _, variable := range env {
 		name, value, _ := strings.Cut(variable, "=")

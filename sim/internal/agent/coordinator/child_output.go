@@ -50,15 +50,16 @@ func (t *outputTail) crashOutput() string {
 	return strings.Join(lines[max(0, len(lines)-shownLines):], "\n")
 }
 
-// runningStacks returns the stacks of the goroutines that were running when SIGQUIT made the runtime list all of them. The rest
-// of that list, with its idle goroutines and the registers of the CPU, does not say why a child was silent.
+// runningStacks returns a part of the list of goroutines that SIGQUIT makes the runtime print: those that were running, and the
+// first one, which initializes the packages. The idle ones and the registers of the CPU do not say why a child was silent.
 func (t *outputTail) runningStacks() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var lines []string
 	for stack := range strings.SplitSeq(string(t.buf), "\n\n") {
 		header, _, _ := strings.Cut(stack, "\n")
-		if strings.HasPrefix(header, "goroutine ") && strings.Contains(header, " [running") {
+		isRunning := strings.HasPrefix(header, "goroutine ") && strings.Contains(header, " [running")
+		if isRunning || strings.HasPrefix(header, "goroutine 1 ") {
 			lines = append(lines, strings.Split(stack, "\n")...)
 		}
 	}

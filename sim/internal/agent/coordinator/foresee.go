@@ -30,6 +30,7 @@ func (c *coordinator) dispatchEarly(acting []*peer) error {
 			return err
 		}
 		s.early = &foreseen
+		c.awaited.Store(s)
 		if err := s.sendRequest(&ipc.Frame{Turn: &protocol.Turn{At: c.now, Until: c.now, Lookahead: c.turn.Lookahead, Actions: []protocol.Action{a}}}); err != nil {
 			return err
 		}

@@ -56,10 +56,11 @@ func (c *coordinator) postTo(s *peer, request protocol.Letter) (*protocol.Letter
 	if s.closed { // the child has exited while its clock advanced
 		return nil, protocol.ErrDown
 	}
+	c.awaited.Store(s)
+	defer c.awaited.Store(nil)
 	if err := s.Send(&ipc.Frame{Post: &request}); err != nil {
 		return nil, err
 	}
-	c.awaited.Store(s)
 	f, err := c.receive(s)
 	switch {
 	case err != nil:

@@ -23,6 +23,8 @@ type template struct {
 	// original is the child that is copied. It is nil until a run has needed a child, and stays nil for a program that starts afresh.
 	original     *child
 	startsAfresh bool
+	// files describes the files of the original at its first fork.
+	files string
 }
 
 // takeCopy is like take, but returns a copy of a template if that is faster than a start.
@@ -72,7 +74,10 @@ func isWorthCopying(c *child) bool {
 func (t *template) copyFor(r *Remote) *child {
 	c := t.fork(r.Output)
 	if c != nil && c.readHello() == nil {
-		return c
+		if t.giveFiles(c) == nil {
+			return c
+		}
+		c.kill()
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()

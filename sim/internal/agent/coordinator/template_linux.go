@@ -3,6 +3,7 @@ package coordinator
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -74,11 +75,42 @@ func (c *child) hasPrograms() bool {
 	})
 }
 
+// ownFolder returns the path by which the parent reaches a child's temporary folder. The child may have covered that folder with a
+// file system that only its own mount namespace has.
+func (c *child) ownFolder() string { return c.inProc("root", c.tempDir) }
+
+// describeFiles returns a text that changes with any file in a child's temporary folder.
+func (c *child) describeFiles() string {
+	var text strings.Builder
+	_ = filepath.Walk(c.ownFolder(), func(path string, info fs.FileInfo, err error) error { // the text has each error
+		if err != nil {
+			fmt.Fprintln(&text, err)
+		} else {
+			fmt.Fprintln(&text, path, info.Size(), info.ModTime().UnixNano())
+		}
+		return nil
+	})
+	return text.String()
+}
+
+// isUnchanged reports whether a copy would still equal a child that has just started. The goroutines of the original's
+// initialization go on, and a copy that bypasses package os may have written to the original's folder.
+func (t *template) isUnchanged() bool {
+	files := t.original.describeFiles()
+	t.files = cmp.Or(t.files, files)
+	return files == t.files && t.original.canBeCopied()
+}
+
+// giveFiles gives a copy that has sent its first frame the files of the original.
+func (t *template) giveFiles(c *child) error {
+	return copyFolder(t.original.ownFolder(), c.ownFolder())
+}
+
 // fork returns a copy of the original that has not sent its first frame yet, or nil.
 func (t *template) fork(output io.Writer) *child {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.startsAfresh {
+	if t.startsAfresh || !t.isUnchanged() {
 		return nil
 	}
 	c, ends, err := newChild(t.original.launch, output)
@@ -100,13 +132,9 @@ func (t *template) fork(output io.Writer) *child {
 	return c
 }
 
-// startCopy gives c the files of the original, and a process.
+// startCopy gives c a process.
 func (t *template) startCopy(c *child, pipes ipc.ChildPipes) error {
 	original := t.original
-	// The original may have covered its folder with a file system that only its own mount namespace has.
-	if err := copyFolder(original.inProc("root", original.tempDir), c.tempDir); err != nil {
-		return err
-	}
 	if err := ipc.SendPipes(original.socket, pipes); err != nil {
 		return err
 	}

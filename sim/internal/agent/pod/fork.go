@@ -12,9 +12,9 @@ import (
 // it during its initialization, such as the result of os.TempDir. Such a path leads to this process's own private directory.
 var templateFolder string
 
-// afterFork moves a copy of a process to the private directory that its variables name. The parent has filled that directory.
+// afterFork moves a copy of a process to the private directory that its variables name. The parent fills that directory afterwards.
 func (p *programs) afterFork() error {
-	p.started[os.Getpid()] = true
+	p.started = map[int]bool{os.Getpid(): true} // a signal to the template would end all its copies
 	templateFolder = podFiles.private
 	podFiles.private = os.Getenv(envAccount)
 	podFiles.hostPaths[serviceAccount] = podFiles.private

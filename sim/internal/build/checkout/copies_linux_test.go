@@ -86,6 +86,9 @@ func TestCopiesOfASlowStart(t *testing.T) {
 	t.Run("a shared descriptor prevents copies", func(t *testing.T) {
 		compare(t, operator(t, "descriptor"), 1, 0)
 	})
+	t.Run("a write that bypasses package os reaches no later run", func(t *testing.T) {
+		compare(t, operator(t, "raw write"), 1, 1)
+	})
 	if !allowsMounts(t) { // TestIsolation has the refusal of a program
 		return
 	}

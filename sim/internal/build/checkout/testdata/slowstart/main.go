@@ -58,6 +58,8 @@ func main() {
 	case "program":
 		printed, err := exec.Command("cat", earlyFile).Output()
 		fmt.Println(string(printed), err)
+	case "raw write":
+		fmt.Println(syscall.Mkdir(earlyFile+"-raw", 0o700))
 	case "exit":
 		syscall.Exit(7)
 	case "spin":
