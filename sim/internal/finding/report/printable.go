@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/textfit"
 )
 
@@ -36,9 +37,12 @@ func OneLine(s string) string {
 }
 
 // truncate cuts a text to at most limit bytes, including a last line that marks the cut. The
-// marker is returned even if it exceeds the limit.
+// marker is returned even if it exceeds the limit. The text is masked first, because the start of a secret would not be recognized.
 func truncate(s string, limit int) string {
 	const marker = "\n… truncated"
+	if len(s) > limit {
+		s = mask.Text(s)
+	}
 	if len(s) <= limit {
 		return s
 	}

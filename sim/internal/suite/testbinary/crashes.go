@@ -41,7 +41,7 @@ func belowFirstPanic(stack []runtime.Frame) []runtime.Frame {
 func failureAt(p wire.GoroutinePlace, message string) *wire.FailedAssertion {
 	line := p.Line()
 	return &wire.FailedAssertion{
-		Message: message[:min(len(message), maxMessage)],
+		Message: shortened(message, maxMessage),
 		Place:   wire.StackLine{File: line.File, Line: line.Line},
 		Stack:   p.Stack,
 	}

@@ -23,6 +23,6 @@ func installReconcileErrors(h *host) {
 		patched.EnterSimulator() // a lock in the method Error must not become a place for stalls
 		defer patched.LeaveSimulator()
 		text := fmt.Sprint(err) // unlike that method, this survives a nil pointer
-		h.Note(wire.SourceError, "", "", text[:min(len(text), maxErrorText)])
+		h.Note(wire.SourceError, "", "", shortened(text, maxErrorText))
 	}
 }

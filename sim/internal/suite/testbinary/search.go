@@ -132,10 +132,18 @@ func (h *host) addQueues(f *wire.FailedAssertion) {
 // maxMessage bounds the message of a failure, which may print whole objects.
 const maxMessage = 16 << 10
 
+// shortened cuts a text after some bytes. It marks the cut, because vmreplay masks the start of a secret only beside an ellipsis.
+func shortened(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return text[:limit] + "…"
+}
+
 // installFailures calls report for each failed assertion, on the goroutine that fails.
 func installFailures(report func(testscope.FailedCall, *wire.FailedAssertion)) {
 	failure := func(message, file string, line int) *wire.FailedAssertion {
-		return &wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}}
+		return &wire.FailedAssertion{Message: shortened(message, maxMessage), Place: wire.StackLine{File: file, Line: line}}
 	}
 	onTestFailure = func(test string, isFatal bool, message, file string, line int) {
 		f := failure(message, file, line)

@@ -93,6 +93,9 @@ func (b *builder) body(body []byte, into *Exchange) int {
 	if into != nil && len(body) > 0 {
 		kept := body[:min(len(body), maxText)]
 		into.Text, into.Cut = strings.ToValidUTF8(string(kept), "\uFFFD"), len(body)-len(kept)
+		if into.Cut > 0 {
+			into.Text += "…" // package mask looks for the start of a secret only beside an ellipsis
+		}
 	}
 	return -1
 }
