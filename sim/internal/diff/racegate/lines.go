@@ -118,7 +118,7 @@ func (m *lineMap) keepsPlace(inBase, inHead codePlace) bool {
 	if inHead.action != runsGoroutine {
 		return slices.EqualFunc(inBase.lines, inHead.lines, m.isKept)
 	}
-	// Only the start of a goroutine has the callers of its go statement. A later point stands for a start by any unchanged caller.
+	// The points of a goroutine show more or fewer callers of its go statement. A missing caller stands for any unchanged one.
 	common := min(len(inBase.lines), len(inHead.lines))
 	hasChangedCaller := slices.ContainsFunc(inBase.lines[common:], m.isGone) || slices.ContainsFunc(inHead.lines[common:], m.isNew)
 	return !hasChangedCaller && slices.EqualFunc(inBase.lines[:common], inHead.lines[:common], m.isKept)
@@ -130,8 +130,26 @@ func (m *lineMap) mayReplace(inBase, inHead codePlace) bool {
 	if inBase.action != inHead.action || len(inBase.lines) == 0 || len(inHead.lines) == 0 {
 		return false
 	}
+	haveCallers := len(inBase.lines) > 1 && len(inHead.lines) > 1
+	if inBase.action == runsGoroutine && haveCallers && m.isKept(inBase.lines[0], inHead.lines[0]) {
+		return m.hasEditOf(inBase.lines[1:], inHead.lines[1:]) // one helper starts goroutines for unrelated work
+	}
 	isEdited := slices.ContainsFunc(inBase.lines, m.isGone) && slices.ContainsFunc(inHead.lines, m.isNew)
 	return isEdited || m.isKept(inBase.lines[0], inHead.lines[0])
+}
+
+// hasEditOf reports whether the change has recognizably turned one of some lines of the base into one of some lines of the working tree.
+func (m *lineMap) hasEditOf(inBase, inHead []wire.StackLine) bool {
+	return slices.ContainsFunc(inBase, func(before wire.StackLine) bool {
+		return slices.ContainsFunc(inHead, func(after wire.StackLine) bool { return m.isEditedOrMoved(before, after) })
+	})
+}
+
+// isEditedOrMoved reports whether the change has edited a line within its function, or has moved it with its text.
+func (m *lineMap) isEditedOrMoved(inBase, inHead wire.StackLine) bool {
+	before, after := m.texts([]wire.StackLine{inBase}, []wire.StackLine{inHead})
+	isRecognizable := before == after || suite.TopFunction(inBase) == suite.TopFunction(inHead)
+	return isRecognizable && m.isGone(inBase) && m.isNew(inHead)
 }
 
 // replacements pairs the places of one test that only the working tree has with those that only the base has. The result holds

@@ -144,12 +144,7 @@ func (p racePair) isSame(old oldRace) bool {
 // hasSameCause reports whether the change has kept the line that an old race blames, has edited it within its function, or has moved it.
 func (p racePair) hasSameCause(old oldRace) bool {
 	lines := p.earlier.lines
-	if lines.isKept(old.Cause, p.race.Cause) {
-		return true
-	}
-	before, after := lines.texts([]wire.StackLine{old.Cause}, []wire.StackLine{p.race.Cause})
-	isRecognizable := before == after || suite.TopFunction(old.Cause) == suite.TopFunction(p.race.Cause)
-	return isRecognizable && lines.mayBeSame(old.Cause, p.race.Cause)
+	return lines.isKept(old.Cause, p.race.Cause) || lines.isEditedOrMoved(old.Cause, p.race.Cause)
 }
 
 // hasOwnID ignores the superseded IDs, which other mistakes may have shared with a race.

@@ -129,9 +129,9 @@ func outsideTests(stack []wire.StackLine) []wire.StackLine {
 // maxStartLines is how many lines tell the starts of two goroutines apart: the go statement, which may be in a helper, and its callers.
 const maxStartLines = 3
 
-// placeOfGoroutine names a goroutine by its go statement, and the start of a goroutine by that statement's callers too. If a test or
-// a library has started the goroutine, its line is the first one of the outermost function of the code under test that it runs,
-// such as a Reconcile or the argument of WaitGroup.Go.
+// placeOfGoroutine names a goroutine by its go statement. Its start adds the callers of that statement, and a later point adds the
+// passedWork. If a test or a library has started the goroutine, its line is the first one of the outermost function of the code under
+// test that it runs, such as a Reconcile or the argument of WaitGroup.Go.
 func placeOfGoroutine(module suite.Module, p *wire.SyncPlace) codePlace {
 	at := func(line wire.StackLine) codePlace {
 		return codePlace{action: runsGoroutine, lines: []wire.StackLine{line}}
@@ -142,11 +142,26 @@ func placeOfGoroutine(module suite.Module, p *wire.SyncPlace) codePlace {
 		return codePlace{action: runsGoroutine, lines: own[:min(len(own), maxStartLines)]}
 	case p.Verb == wire.SyncStart:
 	case len(creator) > 0 && isInModule(module, creator[0].File):
-		return at(creator[0])
+		return codePlace{action: runsGoroutine, lines: append(creator[:1], passedWork(module, creator[0], own)...)}
 	case len(own) > 0:
 		return at(startOfFunction(module, own[len(own)-1]))
 	}
 	return codePlace{action: wire.StallProcess + ": " + p.Name}
+}
+
+// passedWork returns the first line of the function literal that a goroutine runs, if another function than that of its go
+// statement has passed that literal in. stack is the goroutine's.
+func passedWork(module suite.Module, goStatement wire.StackLine, stack []wire.StackLine) []wire.StackLine {
+	for _, line := range slices.Backward(stack) {
+		switch suite.TopFunction(line) {
+		case suite.TopFunction(goStatement):
+		case line.Function: // a declared function
+			return nil
+		default:
+			return []wire.StackLine{startOfFunction(module, line)}
+		}
+	}
+	return nil
 }
 
 // isInModule looks at the disk, because with -trimpath the files of libraries have relative names too.

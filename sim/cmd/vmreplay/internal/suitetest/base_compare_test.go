@@ -89,13 +89,17 @@ func TestASecondGoroutineOfOneFunctionIsANewRace(t *testing.T) {
 	})
 }
 
+// Both goroutines have the same go statement, take the same lock, and fail the same assertion.
 func TestANewCallerOfAHelperThatStartsAGoroutineIsANewRace(t *testing.T) {
+	const stock, stockLater = "func (s *Shelf) stock() { s.fill() }", "func (s *Shelf) stock() { later(func() { s.fill() }) }"
 	c := shelfRepository(t)
-	c.edit("store/store.go", "go s.fill()", "s.fillLater()")
-	c.edit("store/store.go", "func (s *Shelf) label()", "func (s *Shelf) fillLater() { go s.fill() }\n\nfunc (s *Shelf) label()")
+	c.edit("store/store.go", "go s.fill()", "s.stock()")
+	c.edit("store/store.go", "func (s *Shelf) label()", "func later(work func()) { go work() }\n\n"+stockLater+"\n\nfunc (s *Shelf) label()")
 	c.commit()
-	c.edit("store/store.go", "s.label()\n", "if size == 2 {\n\t\ts.fillLater()\n\t\treturn s\n\t}\n\ts.label()\n")
-	c.gate(exitFailed, `^1\. "TestShelf/2" fails`, `its test does not have the goroutine of store/store.go:14`)
+	c.edit("store/store.go", "label() { s.fill() }", "label() { later(func() { s.fill() }) }")
+	c.gate(exitFailed, `^1\. "TestShelf/\d" fails`, `it is new: on main`)
+	c.edit("store/store.go", stockLater, stock) // the old race goes, and the new one stays
+	c.gate(exitFailed, `^1\. "TestShelf/\d" fails`, `it is new: on main`)
 }
 
 // moveTestToChecks moves the test of the shelf to a package that has a test already, and renames it.

@@ -38,6 +38,11 @@ func (all *SearchedSuite) Nearness(lines ...wire.StackLine) (greatest int) {
 	return greatest
 }
 
+// IsChanged reports whether the change has edited or added a line.
+func (all *SearchedSuite) IsChanged(line wire.StackLine) bool {
+	return all.Nearness(line) == reachOfChange
+}
+
 // NearnessOf returns the greatest Nearness among some aims.
 func NearnessOf(aims []Aim) (greatest int) {
 	for _, aim := range aims {

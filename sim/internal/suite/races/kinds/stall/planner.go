@@ -44,7 +44,7 @@ func newStallPlanner(of *planning.SearchedSuite) *stallPlanner {
 
 // Add implements planning.Planner.
 func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) ([]planning.TrialKey, bool) {
-	s := stallSurveyOf(test, reference)
+	s := stallSurveyOf(test, reference, p.searched.IsChanged)
 	if s == nil {
 		return nil, false
 	}

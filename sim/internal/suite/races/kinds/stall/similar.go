@@ -53,7 +53,7 @@ func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResu
 	}
 	distance := func(p wire.SyncPoint) int { return max(p.N-saved.N, saved.N-p.N) }
 	slices.SortStableFunc(points, func(a, b wire.SyncPoint) int { return distance(a) - distance(b) })
-	survey := stallSurveyOf(test, r)
+	survey := stallSurveyOf(test, r, withoutChange)
 	if count > 0 || survey == nil {
 		return points
 	}

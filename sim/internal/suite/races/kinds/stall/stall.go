@@ -26,7 +26,7 @@ func (StallKind) NewPlanner(of *planning.SearchedSuite) planning.Planner { retur
 
 // RandomFaults implements kinds.FaultKind. A round that has trials of requests has no map for stalls, and gets none.
 func (StallKind) RandomFaults(test *suite.TestRun, r *suite.SuiteResult) planning.RandomFaults {
-	s := stallSurveyOf(test, r)
+	s := stallSurveyOf(test, r, withoutChange)
 	if s == nil {
 		return nil
 	}

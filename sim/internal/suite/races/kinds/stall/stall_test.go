@@ -126,7 +126,7 @@ func TestAStallOutlastsTheGapOfItsConflict(t *testing.T) {
 	for gap, want := range map[time.Duration]bool{time.Second: true, time.Minute: false} {
 		conflict := conflictOf(0, 1, 0)
 		conflict.Gap = gap
-		survey := stallSurveyOf(racestest.SurveyedTest("TestA", racestest.LockPlace("own", true, conflict)), &suite.SuiteResult{})
+		survey := stallSurveyOf(racestest.SurveyedTest("TestA", racestest.LockPlace("own", true, conflict)), &suite.SuiteResult{}, withoutChange)
 		outlasts := slices.ContainsFunc(survey.Spare, func(trial stallTrial) bool { return trial.Delay > gap })
 		racestest.ExpectEqual(t, "a trial outlasts "+gap.String(), outlasts, want)
 	}

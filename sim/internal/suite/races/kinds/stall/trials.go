@@ -47,13 +47,20 @@ func (t stallTrial) plannedAims(searched *planning.SearchedSuite) []planning.Aim
 		aim.visit = min(aim.visit, 1)
 	}
 	relation := fmt.Sprint("stall ", aim.verb, aim.visit, aim.length, aim.hasPartner)
-	return []planning.Aim{searched.AimAt(relation, []wire.StackLine{aim.line}, []wire.StackLine{aim.rival})}
+	stalled := []wire.StackLine{aim.line}
+	if aim.changedCaller != (wire.StackLine{}) {
+		stalled = append(stalled, aim.changedCaller)
+	}
+	return []planning.Aim{searched.AimAt(relation, stalled, []wire.StackLine{aim.rival})}
 }
 
 // A stallAim is what a trial covers. A test has one trial for each aim, and other tests may have the same aims.
 type stallAim struct {
 	// line is the wire.SyncPlace.Line of the stall, and rival that of a wire.Conflict, if the trial has one.
 	line, rival wire.StackLine
+	// changedCaller is a line of the change that leads to a go statement. A helper may start goroutines for several callers, and
+	// a trial for an old one would say nothing about the change.
+	changedCaller wire.StackLine
 	// verb is empty for a place in a library, so that all places within one call are one.
 	verb wire.SyncVerb
 	// visit is 0 for the first visit that suits the aim, and counts further ones. length is 0 for the usual length.
@@ -68,10 +75,12 @@ type stallSurvey struct {
 	planning.TrialPool[stallTrial]
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
+	// isChanged reports whether the change under test has edited a line.
+	isChanged func(wire.StackLine) bool
 }
 
 // stallSurveyOf returns nil for a test that has only one goroutine, since no stall reorders anything there.
-func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
+func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult, isChanged func(wire.StackLine) bool) *stallSurvey {
 	if test.Sync == nil {
 		return nil
 	}
@@ -81,7 +90,7 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 	if len(places) == 0 || isOnlyGoroutine {
 		return nil
 	}
-	s := &stallSurvey{stallLimits: StallLimitsOf(test, r)}
+	s := &stallSurvey{stallLimits: StallLimitsOf(test, r), isChanged: isChanged}
 	var candidates []stallTrial
 	for i := range places {
 		p := &places[i]
@@ -134,6 +143,9 @@ func (s *stallSurvey) trialAt(p *wire.SurveyedPlace, spot wire.StallSpot, rank i
 	}
 	if p.IsOwn || p.Verb == wire.SyncStart {
 		t.aim.verb = p.Verb
+	}
+	if i := slices.IndexFunc(p.Stack, s.isChanged); i > 0 && p.Verb == wire.SyncStart {
+		t.aim.changedCaller = p.Stack[i]
 	}
 	return t
 }
@@ -258,3 +270,6 @@ func (s *stallSurvey) randomPlan(random *rand.Rand) wire.StallPlan {
 		Most:    maxRandomStalls,
 	}}
 }
+
+// withoutChange is the stallSurvey.isChanged of a survey that plans no trials for a change.
+func withoutChange(wire.StackLine) bool { return false }
