@@ -28,9 +28,7 @@ func (c Invocation) AsControl(tests []wire.Test) Invocation {
 func (r *SuiteResult) ControlVerdicts() map[wire.Test]bool {
 	passes := map[wire.Test]bool{}
 	for _, test := range r.ControlPasses {
-		if !slices.Contains(r.MissedTimers, test) {
-			passes[test] = true
-		}
+		passes[test] = true
 	}
 	for _, f := range r.Failures {
 		passes[f.Test] = false

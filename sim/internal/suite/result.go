@@ -103,7 +103,7 @@ type SuiteResult struct {
 	Probe *ProbeRun `json:"-"`
 	// TimedWork holds the tests that have timed heavy work, if the run has wire.WatchesComputing. It may differ between equal runs.
 	TimedWork []wire.Test `json:"-"`
-	// MissedTimers holds the tests with wire.JournalEntry.HasMissedTimer. Their passes prove nothing.
+	// MissedTimers holds the tests with wire.JournalEntry.HasMissedTimer. Their results prove nothing.
 	MissedTimers []wire.Test `json:"-"`
 	// MayUseDate holds the tests with wire.JournalEntry.MayUseDate. Its length may differ between equal runs.
 	MayUseDate []wire.Test `json:"-"`

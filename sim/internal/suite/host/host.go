@@ -132,9 +132,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 func checkClock(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult) {
 	run := controlRunner(t, r)
 	realclock.Check(ctx, run, c, r, time.Now())
-	if !isolation.HasConsent() { // a control run could then change the user's files, and would have to go on to its end
-		realclock.CheckDate(ctx, run, c, r, time.Now())
-	}
+	realclock.CheckDate(ctx, run, c, r, time.Now())
 }
 
 // controlRunner makes the control runs for a plain run. It refuses to repeat a suite whose programs would run on the host, where

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
@@ -38,6 +39,8 @@ type checker struct {
 	simulated suite.Invocation
 	// present is the start of a clock that shows the present time of day.
 	present time.Time
+	// missedTimers holds the tests in which a control run could not fire a timer in time.
+	missedTimers []wire.Test
 }
 
 // Check adds to the Lacks of r each test whose verdict depends on the clock. c is the invocation that has given r, and now is
@@ -56,7 +59,8 @@ func Check(ctx context.Context, run suite.CaseRunner, c suite.Invocation, r *sui
 // is too common to be a reason for doubt by itself.
 func CheckDate(ctx context.Context, run suite.CaseRunner, c suite.Invocation, r *suite.SuiteResult, now time.Time) {
 	doubts := doubtsAboutDate(r)
-	if !c.StartsToday || len(doubts) == 0 {
+	mayChangeFiles := isolation.HasConsent() // such a control run would have to go on to its end
+	if !c.StartsToday || len(doubts) == 0 || mayChangeFiles {
 		return
 	}
 	c.Args = c.Args.With("test.count", "1") // only the first result of each test has come cheap
@@ -175,7 +179,7 @@ func (k *checker) settle(doubts []doubt) {
 			k.deny(d, wire.DateDecides)
 		case slices.Contains(differing, d):
 			k.deny(d, wire.ComputingDecides)
-		case d.hasPassed: // a failure stands, but success must be proven
+		case d.hasPassed, slices.Contains(k.missedTimers, d.test): // any other failure stands, but success must be proven
 			k.deny(d, wire.ComputingUnchecked)
 		}
 	}
@@ -224,6 +228,10 @@ func (k *checker) control(c suite.Invocation, doubts []doubt) verdicts {
 		return nil
 	}
 	v := verdicts(r.ControlVerdicts())
+	k.missedTimers = append(k.missedTimers, r.MissedTimers...)
+	for _, test := range r.MissedTimers {
+		delete(v, test)
+	}
 	if !r.HasVerdict() {
 		return v
 	}

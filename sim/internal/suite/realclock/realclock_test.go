@@ -159,3 +159,19 @@ func TestAFailureOutsideTheTestsIsCheckedToo(t *testing.T) {
 		t.Errorf("expected a lack outside the tests, found %v", r.Lacks)
 	}
 }
+
+func TestAControlRunThatMissesATimerConfirmsNothing(t *testing.T) {
+	for _, passes := range []bool{true, false} {
+		run := func(_ context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+			r := resultOf(always(passes), c)
+			r.MissedTimers = []wire.Test{subject}
+			return r, nil
+		}
+		r := resultOf(always(passes), suite.Invocation{})
+		r.TimedWork = []wire.Test{subject}
+		Check(t.Context(), run, suite.Invocation{}, r, noon)
+		if diff := cmp.Diff([]wire.RemarkKind{wire.ComputingUnchecked}, reasonsOf(r)); diff != "" {
+			t.Errorf("passes %v (-want +got):\n%s", passes, diff)
+		}
+	}
+}

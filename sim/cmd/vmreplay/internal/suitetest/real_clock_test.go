@@ -15,7 +15,7 @@ func TestTheSimulatedClockDecidesNoVerdict(t *testing.T) {
 	}
 	const computing = `in .*timedwork after vmreplay has let its computing take no time`
 	run("-test.run=DurationIsRecorded").expect(exitInconclusive, `TestDurationIsRecorded fails `+computing)
-	for _, test := range []string{"TestBrokenBudget", "TestBrokenContext", "TestBrokenTimer", "TestBrokenFlag"} {
+	for _, test := range []string{"TestBrokenBudget", "TestBrokenContext", "TestBrokenTimer", "TestBrokenFlag", "TestBrokenRequest"} {
 		run("-test.run="+test).expect(exitInconclusive, test+` passes `+computing)
 	}
 	report := filepath.Join(t.TempDir(), "report.json")
@@ -53,6 +53,7 @@ func TestTheTimeOfDayDecidesNoVerdict(t *testing.T) {
 	today().expect(exitInconclusive, `TestTokenIsValid fails .* at the present time of day: pass --date now`)
 	today("-skip=Token").expect(exitInconclusive, `TestBrokenLease passes .* at the present time of day: pass --date now`)
 	today("-run=Window").expect(exitInconclusive, `TestBrokenWindow passes .* at the present time of day: pass --date now`)
+	today("-skip=Token", "--budget=1").expect(exitInconclusive, `"TestBrokenLease" passes .* at the present time of day`)
 	today("--date=now", "-skip=Lease").expect(exitOK)
 	today("--date=2021-06-01").expect(exitFailed)
 }

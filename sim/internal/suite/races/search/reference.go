@@ -86,6 +86,7 @@ func (runs referenceRuns) checkClock(t *loop.T, c suite.Invocation, r *suite.Sui
 	s := runs.search
 	if s.options.Goal == nil { // the log of a goal has shown the failure on a real clock
 		realclock.Check(t.Context(), s.options.Run, c, r, time.Now())
+		realclock.CheckDate(t.Context(), s.options.Run, c, r, time.Now())
 	}
 }
 

@@ -112,10 +112,11 @@ func describeCaller(stack iter.Seq[runtime.Frame]) (c clockCaller) {
 	return clockCaller{}
 }
 
-// setsTimeoutOfTest recognizes the time limits that test frameworks set for the user, and not the intervals of their polls.
+// setsTimeoutOfTest recognizes the time limits that test frameworks and an http.Client set for the user, and not the intervals of their polls.
 func setsTimeoutOfTest(f runtime.Frame) bool {
 	return stacks.HasAnyPrefix(f.Function,
 		"testing.(*M).startAlarm",
+		"net/http.setRequestCancel",
 		"github.com/onsi/gomega/internal.(*AsyncAssertion).afterTimeout",
 		"github.com/onsi/ginkgo/v2/internal.(*Suite).runNode",
 		"github.com/stretchr/testify/assert.Eventually",
