@@ -8,7 +8,7 @@ import (
 )
 
 // A main function can run only once in a process, so each run and each restart needs a new one. Some programs spend seconds on
-// the initialization of their packages: virt-controller takes five times as long for it as for a whole run. Their first child
+// the initialization of their packages: five times as long as on a whole run, in one large controller. Their first child
 // therefore becomes a template, and every run gets a copy of that child.
 //
 // A copy only saves time. Wherever one cannot be made, the run gets a child that starts afresh.

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"syscall"
 	"time"
-	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/ipc"
 )
@@ -189,23 +188,12 @@ func (t *template) awaitCopy(c *child, printed *os.File) {
 		_, err := io.Copy(&c.output, printed)
 		drained <- err
 	}()
-	_ = c.process.WithHandle(awaitExitOf) // canBeCopied has seen that this system has handles
+	_ = c.process.WithHandle(ipc.AwaitReadable) // canBeCopied has seen that this system has handles
 	_ = printed.SetReadDeadline(time.Now().Add(drainTimeout))
 	c.hasSurvivor = <-drained != nil
 	c.killPrograms()
 	c.status = t.reap(c.process.Pid)
 	c.markEnded()
-}
-
-func awaitExitOf(pidfd uintptr) {
-	const readable = 1 // POLLIN
-	poll := struct {
-		fd             int32
-		events, result int16
-	}{fd: int32(pidfd), events: readable}
-	for errno := syscall.EINTR; errno == syscall.EINTR; {
-		_, _, errno = syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&poll)), 1, 0, 0, 0, 0)
-	}
 }
 
 // reap returns the status of a copy that has exited. If the original has ended, the kernel has killed the copy with it.
