@@ -38,13 +38,13 @@ func makeCopy(w *ipc.Wire, env []string) (isCopy bool, _ error) {
 	if err != nil {
 		return false, err
 	}
-	defer pipes.Close()
 	pid := -1
 	if fork != nil && self.AfterFork != nil {
 		collectOnce()
 		pid = forkOnOwnThread()
 	}
 	if pid != 0 {
+		pipes.Close() // before the answer, after which the parent may look at this process's descriptors
 		return false, w.Send(&ipc.Frame{Forked: &ipc.Forked{Pid: max(pid, 0)}})
 	}
 	if err := becomeChild(pipes, env); err != nil {
@@ -75,6 +75,7 @@ func forkOnOwnThread() int {
 // becomeChild gives a copy what the parent gives to a child that it starts.
 func becomeChild(pipes ipc.ChildPipes, env []string) error {
 	err := cmp.Or(pipes.Adopt(), syscall.Setpgid(0, 0))
+	pipes.Close()
 	for _, variable := range env {
 		name, value, _ := strings.Cut(variable, "=")
 		err = cmp.Or(err, os.Setenv(name, value))

@@ -97,7 +97,7 @@ func (c *child) describeFiles() string {
 func (t *template) isUnchanged() bool {
 	files := t.original.describeFiles()
 	t.files = cmp.Or(t.files, files)
-	return files == t.files && t.original.canBeCopied()
+	return files == t.files && !t.original.hasOwnDescriptors()
 }
 
 // giveFiles gives a copy that has sent its first frame the files of the original.
