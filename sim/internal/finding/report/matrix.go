@@ -101,7 +101,7 @@ func (row *Row) add(i int, r Result) {
 	switch {
 	case c.value != "":
 	case r.Status == Hung || r.Status == Nondeterministic:
-		c.value = r.Status
+		c.value = "no verdict"
 	case r.IsUntested:
 		c.value = untested
 	}
