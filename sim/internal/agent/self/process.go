@@ -24,7 +24,7 @@ var ServesSuite bool
 // so the process serves no further run.
 var MainStarted bool
 
-// AfterFork, if set, gives a copy of this process what it must not share with the original. The copy has its own variables by then.
+// AfterFork gives a copy of this process, which has its own variables by then, what it must not share with the original. It may be nil.
 var AfterFork func() error
 
 // PodEnv is the pod's environment as NAME=value pairs. The child reports it to the parent.
